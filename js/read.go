@@ -30,7 +30,7 @@ func Read(d script.Directory, files source.Listing) (*script.Program, error) {
 	var compiled *sandbox.Program
 	p := &script.Program{Language: "JavaScript", CamelCase: true, Skipped: built.Warnings,
 		New: func(e *script.Environment) script.Interpreter { return newInterpreter(e, compiled) }}
-	p.Notes = built.Notes
+	p.Notes, p.Sources = built.Notes, built.Sources
 	name := built.Name
 	if err != nil {
 		return nil, err

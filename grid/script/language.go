@@ -41,6 +41,9 @@ type Program struct {
 	Tests   []string          // the paths of test files
 	Skipped []string          // warnings about files that are not loaded
 	Notes   []string          // see Modules.Notes
+	// Sources is a checksum of the files from which the program was built, if it was. The paths of
+	// the build's results in Files start with a dot.
+	Sources string
 
 	// ReadsFiles is set if the code mentions nk.file_read or nk.fileRead. Literals then holds the
 	// code's string literals. A data file of an uncommon type is deployed only if a literal refers

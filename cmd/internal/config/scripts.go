@@ -31,8 +31,8 @@ type Scripts struct {
 func (s *Scripts) keys() []Key {
 	return []Key{{
 		Name: "script_dir",
-		Doc: "`directory` of Lua, TypeScript and JavaScript modules; a cluster keeps its " +
-			"current modules until they are reloaded",
+		Doc: "`directory` of Lua, TypeScript and JavaScript modules; a start deploys it " +
+			"if it has changed since the node last read it",
 		value: &path{at: &s.Dir, check: checkPath},
 	}, {
 		Name: "script_entrypoint",

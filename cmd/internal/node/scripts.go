@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"os"
-	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/cmd/internal/config"
@@ -30,7 +29,7 @@ func (n *Node) newScripts() *deploy.Node {
 	o.Log, o.Series, o.Budgets, o.Cores = n.scriptLog.Tee(n.log), n.series, n.budgets, n.cores
 	o.SQL, o.Config = n.gameDatabase, func() nk.Config { return *n.scriptConfig.Load() }
 	o.Social, o.Go, o.Now = n.social, n.attachGo(), n.now
-	return deploy.New(deploy.Options{Dir: c.Dir, Cluster: scriptCluster{n, c.Dir != ""},
+	return deploy.New(deploy.Options{Dir: c.Dir, Cluster: scriptCluster{n}, Settings: n.core.Shards,
 		Languages: Languages(), Entrypoint: c.Entrypoint, Clock: n.clock, Indexes: n.indexes,
 		Scripts: o, Builds: n.builds})
 }
@@ -55,22 +54,13 @@ func nodeName(c *config.Scripts) string {
 }
 
 // scriptCluster adapts a Node to deploy.Cluster.
-type scriptCluster struct {
-	*Node
-	hasModules bool // script_dir is set
-}
+type scriptCluster struct{ *Node }
 
 func (n scriptCluster) Self() uint32 { return n.core.Cluster.Number() }
 
-// SingleNode reports whether the modules in script_dir replace the stored modules at startup.
-// That is normally true if there is only one node. A node restored from a backup keeps the backup's
-// modules, however, if it is part of a cluster or has no script_dir.
-func (n scriptCluster) SingleNode() bool {
+func (n scriptCluster) AlwaysAlone() bool {
 	restoredAt, err := n.core.Shards.RolledBackAt()
-	if (err != nil || restoredAt != 0) && (n.clustered || !n.hasModules) {
-		return false
-	}
-	return len(n.core.Topology.Topology().Nodes) <= 1
+	return err == nil && restoredAt == 0 && len(n.core.Topology.Topology().Nodes) <= 1
 }
 
 func (n scriptCluster) Live() (all []uint32) {
@@ -92,12 +82,7 @@ func (n *Node) deployModules(ctx context.Context, archive []byte) (admin.Modules
 	if err := n.scripts.Deploy(ctx, archive); err != nil {
 		return admin.Modules{}, err
 	}
-	m, err := n.modules(ctx, false)
-	if (scriptCluster{n, n.config.Scripts.Dir != ""}).SingleNode() {
-		m.Warnings = append(slices.Clone(m.Warnings), "a single node runs only its script_dir "+
-			"after a restart: put these modules there to keep them")
-	}
-	return m, err
+	return n.modules(ctx, false)
 }
 
 // modules returns the module version that each node runs, optionally reloading the modules first.

@@ -2,6 +2,7 @@ package deploy_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -23,6 +24,7 @@ import (
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/deploy"
+	"github.com/thronggrid/throng/grid/script/source"
 	"github.com/thronggrid/throng/grid/script/web"
 	"github.com/thronggrid/throng/js/jstest"
 	"github.com/thronggrid/throng/lua/luatest"
@@ -36,6 +38,10 @@ type cluster struct {
 	hosts  map[uint32]*authoritative.Host // if set, the nodes run matches
 	leader atomic.Uint32                  // the node that runs all matches
 
+	disks    map[uint32]*disk // the nodes' data directories
+	release  int              // changes what a node's build adds to JavaScript
+	restored bool
+
 	mu    sync.Mutex
 	known map[uint32]bool // whether each node is live, by node number
 }
@@ -43,7 +49,7 @@ type cluster struct {
 // inCluster runs a test in simulated time.
 func inCluster(t *testing.T, test func(*cluster)) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &cluster{T: t, shards: slottest.New(), known: map[uint32]bool{}}
+		c := &cluster{T: t, shards: slottest.New(), known: map[uint32]bool{}, disks: map[uint32]*disk{}}
 		c.shards.Tick(time.Now().UnixMicro())
 		t.Cleanup(func() { time.Sleep(time.Minute) }) // let remaining timers fire
 		test(c)
@@ -57,6 +63,42 @@ func (c *cluster) pass(seconds int) {
 		c.shards.Tick(time.Now().UnixMicro())
 	}
 	synctest.Wait()
+}
+
+// disk implements deploy.Settings.
+type disk struct {
+	settings sync.Map
+	writes   int // if positive, the disk fails from that write on
+	failed   bool
+}
+
+func (d *disk) Setting(name string) ([]byte, error) {
+	value, _ := d.settings.Load(name)
+	b, _ := value.([]byte)
+	return b, nil
+}
+
+func (d *disk) PutSetting(name string, value []byte) error {
+	d.writes--
+	if d.writes == 0 || d.failed {
+		d.failed = true
+		return errors.New("the disk is full")
+	}
+	d.settings.Store(name, value)
+	return nil
+}
+
+// languages returns the languages of the cluster's current release.
+func (c *cluster) languages() script.Languages {
+	release := c.release
+	readJS := func(d script.Directory, files source.Listing) (*script.Program, error) {
+		p, err := jstest.Languages[0](d, files)
+		if err == nil && !d.Packed && p.Files != nil {
+			p.Files[".js/program.js"] = fmt.Appendln(p.Files[".js/program.js"], "// release", release)
+		}
+		return p, err
+	}
+	return append(slices.Clone(luatest.Languages), readJS)
 }
 
 type node struct {
@@ -77,10 +119,10 @@ func (c *cluster) Live() []uint32 {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(c.known)), func(n uint32) bool { return !c.known[n] })
 }
 
-func (c *cluster) SingleNode() bool {
+func (c *cluster) AlwaysAlone() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return len(c.known) == 1
+	return len(c.known) == 1 && !c.restored
 }
 
 func (c *cluster) set(change func()) {
@@ -96,15 +138,25 @@ func says(text string) string {
 
 // try starts a node with the given module, or without a directory if module is empty.
 func (c *cluster) try(number uint32, module string) (*node, error) {
-	n := &node{cluster: c, number: number}
+	var dir string
 	if module != "" {
-		n.dir = c.TempDir()
-		n.write(module)
+		dir = c.TempDir()
+		(&node{cluster: c, dir: dir}).write(module)
 	}
-	c.set(func() { c.known[number] = true })
-	o := deploy.Options{Dir: n.dir, Cluster: n, Clock: clock.Real(),
-		Languages: slices.Concat(luatest.Languages, jstest.Languages),
-		Scripts:   script.Options{Web: c.web, Log: slog.New(slog.NewTextHandler(&n.log, nil))}}
+	return c.tryDir(number, dir)
+}
+
+func (c *cluster) tryDir(number uint32, dir string) (*node, error) {
+	n := &node{cluster: c, number: number, dir: dir}
+	o := deploy.Options{Dir: n.dir, Cluster: n, Clock: clock.Real(), Languages: c.languages(),
+		Scripts: script.Options{Web: c.web, Log: slog.New(slog.NewTextHandler(&n.log, nil))}}
+	c.set(func() {
+		c.known[number] = true
+		if c.disks[number] == nil {
+			c.disks[number] = new(disk)
+		}
+		o.Settings = c.disks[number]
+	})
 	n.calls = c.shards.Client(func(s *grid.Services) {
 		o.Indexes = index.New(index.Options{Records: s.Records, Clock: s.Clock, Log: o.Scripts.Log})
 		n.Node = deploy.New(o)
@@ -194,43 +246,6 @@ func TestReload(t *testing.T) {
 			c.Fatal(err)
 		}
 		c.allSay("new", one, three, c.start(2, "local x = = 1"), c.start(4, says("own")))
-	})
-}
-
-// TestStart checks which modules a starting node runs. A single node runs its own. In a cluster, the first node with
-// modules publishes them.
-func TestStart(t *testing.T) {
-	inCluster(t, func(c *cluster) {
-		for _, text := range []string{"first", "second", "second", ""} {
-			n := c.start(1, map[bool]string{true: says(text)}[text != ""])
-			c.allSay(text, n)
-			n.stop()
-		}
-		if _, err := c.try(1, `error("no way")`); err == nil || !strings.Contains(err.Error(), "no way") {
-			c.Errorf("a single node starts with a module that fails: %v", err)
-		}
-	})
-	inCluster(t, func(c *cluster) {
-		one, two := c.start(1, ""), c.start(2, says("late"))
-		c.pass(2)
-		c.allSay("late", one, two)
-	})
-}
-
-// TestFailingStart starts a node on which the cluster's modules fail to load. The node may replace them with its own
-// modules only if no other node is running them.
-func TestFailingStart(t *testing.T) {
-	inCluster(t, func(c *cluster) {
-		end := time.Now().Unix() + 5
-		one := c.start(1, says("good")+fmt.Sprintf(`nk.run_once(function() assert(os.time() < %d, "late") end)`, end))
-		c.pass(10)
-		if _, err := c.try(2, says("stale")); err == nil || !strings.Contains(err.Error(), "late") {
-			c.Errorf("a node starts beside one that runs what it cannot: %v", err)
-		}
-		c.pass(2)
-		c.allSay("good", one)
-		one.stop()
-		c.allSay("fixed", c.start(2, says("fixed")))
 	})
 }
 

@@ -17,7 +17,6 @@ import (
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/metrics"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/purchase"
@@ -32,8 +31,10 @@ import (
 // Cluster is a node's view of cluster membership. It must be safe for concurrent use.
 type Cluster interface {
 	Self() uint32
-	Live() []uint32   // the nodes known to be running or starting
-	SingleNode() bool // reports whether there are no other nodes, not even stopped ones
+	Live() []uint32 // the nodes known to be running or starting
+	// AlwaysAlone reports whether the data is this node's own work: there are no other nodes, not
+	// even stopped ones, and it was not restored.
+	AlwaysAlone() bool
 }
 
 // Options configures New.
@@ -44,6 +45,7 @@ type Options struct {
 	Scripts    script.Options
 	Indexes    *index.Indexes // the node's storage indexes
 	Cluster    Cluster
+	Settings   Settings
 	Clock      clock.Clock
 	// Builds returns the build of each live node, and the nodes that did not report theirs. It is
 	// required if Scripts.Go is set.
@@ -69,8 +71,9 @@ type Node struct {
 	loader   loader
 	reported []string // the last Report.InUse that the cluster has accepted
 	planned  planned
-	failing  int64 // when the cluster's modules first failed during startup
 	refused  int64 // when a failure to publish the modules was last logged
+
+	readingMu sync.Mutex // held while the setting about script_dir is updated
 
 	stop context.CancelFunc // nil unless started
 	done sync.WaitGroup
@@ -95,6 +98,7 @@ type version struct {
 // directory is the content of the node's script_dir.
 type directory struct {
 	archive []byte
+	empty   bool     // it has no modules
 	skipped []string // warnings about files that were not loaded
 }
 
@@ -136,128 +140,9 @@ func (n *Node) HasMatch(module string) bool {
 	return n.starting.Load() != nil || v != nil && v.runtime.HasMatch(module)
 }
 
-// Start loads the node's modules. Until Close, the node then switches to each version of the
-// modules that the cluster activates.
-func (n *Node) Start(ctx context.Context, calls *call.Client, s script.Node) error {
-	n.calls, n.services, n.modules = calls, s, module.Client{Calls: calls}
-	for again := true; again; {
-		err := n.begin(ctx)
-		if again = errors.As(err, new(transient)); err != nil && !again {
-			return err
-		}
-		if again {
-			n.log.Info("waiting for the modules of the cluster", "reason", err)
-			if err := clock.Sleep(ctx, clock.Real(), pollEvery); err != nil {
-				return err
-			}
-		}
-	}
-	ctx, n.stop = context.WithCancel(context.WithoutCancel(ctx))
-	n.done.Go(func() { n.follow(ctx) })
-	return nil
-}
-
-// startMax is how long a starting node keeps retrying if the cluster's modules fail to load.
-const startMax = 10 * time.Second
-
-// transient wraps a startup error that should be retried.
-type transient struct{ error }
-
-// begin decides at startup whether to run the cluster's modules or the ones in script_dir, and
-// activates them.
-func (n *Node) begin(ctx context.Context) error {
-	own, wrong := n.read()
-	var theirs []byte
-	var rejected bool
-	status, err := n.status(ctx)
-	if err == nil && status.Version > 0 {
-		theirs, err = n.archive(ctx, status.Version)
-	}
-	if err == nil {
-		own, err = n.asStored(ctx, own)
-	}
-	if err == nil {
-		rejected, err = n.wasRolledBack(ctx, own)
-	}
-	if err != nil {
-		return transient{err}
-	}
-	n.held.inherit(status.Of(n.options.Cluster.Self()).InUse, n.options.Clock.Micros())
-	same := wrong == nil && script.SameFiles(own, theirs)
-	if status.Version > 0 && (same || rejected || !n.options.Cluster.SingleNode()) {
-		if rejected && !same {
-			n.log.Warn("the node runs the modules of the cluster, because the files in script_dir "+
-				"were rolled back; replace them before the next reload", "version", status.Version)
-		} else if n.options.Dir != "" && !same {
-			n.log.Warn("the node runs the modules of the cluster, which differ from script_dir; "+
-				"run 'throng script reload' on this node to deploy script_dir",
-				"version", status.Version, "error", wrong)
-		}
-		v := n.load(status.Version, theirs)
-		if v.err == nil {
-			return n.switchTo(v)
-		}
-		n.report(ctx, &status) // replace the status that this node reported before its restart
-		if n.failing == 0 {
-			n.failing = n.options.Clock.Micros()
-		}
-		switch {
-		case n.options.Cluster.SingleNode():
-			return v.err
-		case n.since(n.failing) <= startMax:
-			return transient{v.err}
-		case same || own == nil || n.othersRun(&status):
-			return v.err
-		case rejected:
-			return fmt.Errorf("%w; script_dir cannot replace these modules, because its files "+
-				"were rolled back", v.err)
-		}
-		// Fall back to this node's own modules. Otherwise, once all nodes had stopped, none could
-		// start again to replace the broken modules.
-		n.log.Error("the cluster's modules failed to load; replacing them with script_dir",
-			"error", v.err)
-	}
-	noScripts := own == nil && status.Version == 0
-	if wrong != nil || noScripts && n.options.Scripts.Go == nil {
-		return wrong
-	}
-	v := n.load(0, own)
-	if v.err != nil {
-		return v.err
-	}
-	if noScripts { // publish nothing, so that a node with a script_dir still can
-		return n.switchTo(v)
-	}
-	return n.publish(ctx, status.Version, v)
-}
-
-// othersRun reports whether another live node runs the cluster's active version of the modules.
-func (n *Node) othersRun(s *module.Status) bool {
-	c := n.options.Cluster
-	return slices.ContainsFunc(c.Live(), func(node uint32) bool {
-		return node != c.Self() && s.Of(node).Runs == s.Version
-	})
-}
-
-// publish makes v the cluster's active version and switches this node to it. The was argument is
-// the number of the version that v replaces.
-func (n *Node) publish(ctx context.Context, was uint64, v *version) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, transferMax)
-	defer cancel()
-	now := *v
-	now.number, err = n.modules.Publish(ctx, was, v.archive, v.runtime.Plan())
-	switch {
-	case fault.CodeOf(err) == fault.InvalidArgument:
-		return err
-	case err != nil:
-		return transient{err}
-	}
-	return n.switchTo(&now)
-}
-
-// read compiles the modules in script_dir and returns them as an archive, or nil if script_dir is
-// not set. It logs warnings about skipped files.
-func (n *Node) read() ([]byte, error) {
+// read compiles the modules in script_dir, or returns nil if script_dir is not set. It logs
+// warnings about skipped files.
+func (n *Node) read() (*directory, error) {
 	if n.options.Dir == "" {
 		return nil, nil
 	}
@@ -270,7 +155,7 @@ func (n *Node) read() ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the modules in %s: %w", n.options.Dir, err)
 	}
-	own := &directory{modules.Archive(), modules.Skipped()}
+	own := &directory{modules.Archive(), len(modules.Names()) == 0, modules.Skipped()}
 	if n.options.Scripts.Go != nil {
 		own.skipped = slices.DeleteFunc(own.skipped, func(warning string) bool {
 			return warning == script.NoModules || strings.HasSuffix(warning, source.GoNotRun)
@@ -278,7 +163,7 @@ func (n *Node) read() ([]byte, error) {
 	}
 	n.own.Store(own)
 	script.LogWarnings(n.log, own.skipped)
-	return own.archive, nil
+	return own, nil
 }
 
 // load compiles and starts the modules in an archive, without routing calls to them.

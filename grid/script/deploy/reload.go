@@ -30,7 +30,7 @@ func (n *Node) Status(ctx context.Context) (Status, error) {
 	var all Status
 	if v := n.current.Load(); v != nil {
 		all.Modules, all.Warnings = v.names, v.warnings
-		if own := n.own.Load(); own != nil && script.SameFiles(own.archive, v.archive) {
+		if own := n.own.Load(); own != nil && script.SameSources(own.archive, v.archive) {
 			all.Warnings = slices.Concat(own.skipped, v.warnings)
 		}
 	}
@@ -55,15 +55,29 @@ func (n *Node) Status(ctx context.Context) (Status, error) {
 // error normally means that all nodes keep their old modules. If the error's Unknown flag is set,
 // the new modules may be active.
 func (n *Node) Reload(ctx context.Context) error {
-	archive, err := n.read()
+	own, err := n.read()
 	switch {
 	case err != nil:
 		return unchanged(fault.FailedPrecondition, err)
-	case archive == nil:
+	case own == nil:
 		return fault.New(fault.FailedPrecondition,
 			"this node has no script_dir: restart it with --script-dir, or use a node that has one")
 	}
-	return n.deployFiles(ctx, archive)
+	sources := script.SourceChecksum(own.archive)
+	status, err := n.status(ctx)
+	if err == nil {
+		err = n.noteAttempt(sources, status.Version)
+	}
+	if err != nil {
+		return unchanged(fault.CodeOf(err), err)
+	}
+	if err := n.deployFiles(ctx, own.archive); err != nil {
+		return err
+	}
+	if v := n.current.Load(); v != nil {
+		n.noteRead(sources, v.number)
+	}
+	return nil
 }
 
 // deployFiles activates the files of an archive, under the checksum that they already have.

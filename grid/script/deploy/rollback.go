@@ -78,13 +78,6 @@ func (n *Node) reject(ctx context.Context, skipped module.Log, target module.Kep
 	return nil
 }
 
-// wasRolledBack reports whether a rollback has replaced these files. A restart must not bring them
-// back from script_dir.
-func (n *Node) wasRolledBack(ctx context.Context, archive []byte) (bool, error) {
-	all, err := n.modules.History(ctx)
-	return all.RolledBack(module.Checksum(archive)) != 0, err
-}
-
 // rolledBackWarning returns a warning if the active files were rolled back before, or else "".
 func rolledBackWarning(all module.Log) string {
 	if len(all) == 0 {

@@ -68,7 +68,7 @@ func TestAnotherCompressorDeploysNothingAtAStart(t *testing.T) {
 				if got := n.versions()[0].Version; got != 2 {
 					c.Errorf("version %d is active, want 2", got)
 				}
-				if log := c.start(2, says("second")).log.String(); strings.Contains(log, "differ") {
+				if log := c.start(2, says("second")).log.String(); strings.Contains(log, "script_dir") {
 					c.Errorf("a second node logged %s", log)
 				}
 			})

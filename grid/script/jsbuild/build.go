@@ -10,10 +10,12 @@
 package jsbuild
 
 import (
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -34,6 +36,7 @@ type Program struct {
 	Code     string   // a script that defines the global InitModule, without a source map comment
 	Map      []byte   // the source map or nil; its columns count from 1, as goja's do
 	Inputs   []string // the sorted paths of the files that were read, even if the build failed
+	Sources  string   // a checksum of the inputs, which does not depend on how they are built
 	Warnings []string
 	Notes    []string // describe code that may well be correct
 }
@@ -105,11 +108,12 @@ type builder struct {
 	Program
 	root string // the module directory's absolute path, without symbolic links
 
-	mu       sync.Mutex        // guards Inputs and bytes, because esbuild reads files concurrently
-	bytes    int               // source bytes read so far; limited to SourceBytesMax
-	declared map[string]string // the file of each constant that is declared without a value
-	sources  map[string]string // the game's own TypeScript, by path
-	sends    bool              // whether that code can send objects to clients
+	mu       sync.Mutex                   // guards Inputs and bytes, because esbuild reads files concurrently
+	bytes    int                          // source bytes read so far; limited to SourceBytesMax
+	declared map[string]string            // the file of each constant that is declared without a value
+	sources  map[string]string            // the game's own TypeScript, by path
+	digests  map[string][sha256.Size]byte // of the files that were read, by path
+	sends    bool                         // whether that code can send objects to clients
 }
 
 // run calls build with a builder for dir. Since esbuild resolves imports on disk, a directory that
@@ -135,7 +139,25 @@ func run(dir fs.FS, build func(*builder) error) (Program, error) {
 	}
 	slices.Sort(b.Inputs)
 	b.Inputs = slices.Compact(b.Inputs)
+	b.Sources = b.checksum()
 	return b.Program, err
+}
+
+// checksum identifies the entry point and the inputs. Nodes store it, so it must not change between
+// releases.
+func (b *builder) checksum() string {
+	var lines []string
+	for _, file := range b.Inputs {
+		digest := b.digests[file]
+		// Behind a link, as in a Kubernetes ConfigMap, the same file has a new path each time.
+		if strings.HasPrefix(file, "..") {
+			file = path.Base(file)
+		}
+		lines = append(lines, fmt.Sprintf("%q %x\n", file, digest))
+	}
+	slices.Sort(lines)
+	text := b.Name + "\n" + strings.Join(slices.Compact(lines), "")
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(text)))
 }
 
 func (b *builder) note(format string, args ...any) {
@@ -174,6 +196,10 @@ func (b *builder) read(file string) (string, error) {
 			file, SourceBytesMax>>20)
 	}
 	text, err := decode(file, content)
+	if b.digests == nil {
+		b.digests = make(map[string][sha256.Size]byte)
+	}
+	b.digests[file] = sha256.Sum256([]byte(text))
 	if isTypeScript(file) && !source.IsDependency(file) {
 		b.noteDeclared(file, text)
 		b.noteSource(file, text)

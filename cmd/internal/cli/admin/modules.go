@@ -62,8 +62,8 @@ func moduleCommand(method string, cmd *cobra.Command) *cobra.Command {
 const deployHelp = `Build the modules in DIR on this machine, and deploy them to all nodes.
 
 The nodes do not need a script_dir. As with 'throng script reload', all nodes
-keep the current modules if any node cannot load the new ones. A cluster keeps
-the modules across restarts. A single node runs its script_dir after a restart.`
+keep the current modules if any node cannot load the new ones. The modules stay
+deployed through restarts.`
 
 // NewDeploy returns the command "throng script deploy", which calls build to make the archive.
 func NewDeploy(

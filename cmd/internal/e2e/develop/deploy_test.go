@@ -12,6 +12,7 @@ import (
 
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/internal/e2e/admintest"
+	testgame "github.com/thronggrid/throng/cmd/internal/e2e/game"
 	"github.com/thronggrid/throng/grid/core/audit"
 	"github.com/thronggrid/throng/netio/admin"
 )
@@ -67,11 +68,36 @@ func TestDeployCommand(t *testing.T) {
 	expectGreeting(t, "hello", nodes...)
 }
 
+// TestDeploySurvivesACrash checks that a real node keeps its reading of script_dir, and leaves it out of backups.
+func TestDeploySurvivesACrash(t *testing.T) {
+	t.Parallel()
+	greets := func(text string) string {
+		return directory(t, "main.lua", `require("nakama").register_rpc(function() return "`+text+`" end, "greet")`)
+	}
+	start := func(data, modules, want string) testgame.Server {
+		s := testgame.ServeKillable(t, program.Path(t), data, "--script-dir", modules)
+		backend := program.DialBackend(t, s.Addr, data)
+		defer backend.Close()
+		if got, err := backend.CallFunction(t.Context(), "greet", ""); got != want {
+			t.Fatalf("got %q, %v, want %q", got, err, want)
+		}
+		return s
+	}
+	data, file := t.TempDir(), filepath.Join(t.TempDir(), "today.throng")
+	s := start(data, greets("faulty"), "faulty")
+	program.Run(t, append([]string{"script", "deploy", greets("fixed")}, s.AdminFlags()...)...)
+	s.Admin(t, "backup", file)
+	s.Kill(t)
+	start(data, greets("faulty"), "fixed").Kill(t)
+	start(data, greets("next"), "next").Kill(t)
+	start(testgame.Restore(t, file), greets("outdated"), "fixed")
+}
+
 func TestBadUploadChangesNothing(t *testing.T) {
 	n := admintest.Start(t)
 	m := admintest.Must(t, n.Token, admin.DeployModules,
 		upload(t, `nk.register_rpc(function() return "hello" end, "greet")`))
-	if len(m.Warnings) != 1 || !strings.Contains(m.Warnings[0], "after a restart") {
+	if len(m.Warnings) != 0 {
 		t.Errorf("warnings: %q", m.Warnings)
 	}
 	var empty, huge bytes.Buffer

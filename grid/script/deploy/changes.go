@@ -1,0 +1,174 @@
+package deploy
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/grid/script/module"
+)
+
+// Settings stores small values in the node's data directory. It must be safe for concurrent use.
+type Settings interface {
+	Setting(name string) ([]byte, error) // returns nil if the setting does not exist
+	PutSetting(name string, value []byte) error
+}
+
+// readingSetting holds a reading, as JSON. Backups leave it out, because it describes one machine.
+const readingSetting = "script-dir"
+
+// A reading is what a node remembers about its script_dir.
+type reading struct {
+	// Known is set once the node has started with a readable script_dir, or without any.
+	Known bool `json:"known"`
+	// Sources is the directory's script.SourceChecksum, or "" if the node had no script_dir.
+	Sources string `json:"sources"`
+	// Version is the deploy that had these sources, as far as the node knows. The files of later
+	// deploys are no news when they reach the directory.
+	Version uint64 `json:"version"`
+
+	// Tried is the checksum of other sources that were to replace the version TriedAt. It is stored
+	// before a deploy, so that a crash cannot make the node repeat that deploy after a later one.
+	// Sources stays, so that taking back a failed edit does not count as a change.
+	Tried   string `json:"tried,omitempty"`
+	TriedAt uint64 `json:"tried_at,omitempty"`
+}
+
+func (n *Node) lastReading() (r reading, err error) {
+	b, err := n.options.Settings.Setting(readingSetting)
+	if err != nil || b == nil {
+		return r, err
+	}
+	if err := json.Unmarshal(b, &r); err != nil {
+		return r, fmt.Errorf("decode the setting %s: %w", readingSetting, err)
+	}
+	return r, nil
+}
+
+func (n *Node) updateReading(change func(*reading)) error {
+	n.readingMu.Lock()
+	defer n.readingMu.Unlock()
+	was, err := n.lastReading()
+	if err != nil {
+		return err
+	}
+	r := was
+	change(&r)
+	if r == was {
+		return nil
+	}
+	b, _ := json.Marshal(r) // strings and numbers cannot fail
+	return n.options.Settings.PutSetting(readingSetting, b)
+}
+
+// noteAttempt records that script_dir is about to replace the active version.
+func (n *Node) noteAttempt(sources string, active uint64) error {
+	return n.updateReading(func(r *reading) { r.Tried, r.TriedAt = sources, active })
+}
+
+// noteRead records the sources in script_dir, which no start needs to deploy any more. A start
+// without a script_dir, for which sources is "", keeps what the node has read earlier.
+func (n *Node) noteRead(sources string, version uint64) {
+	err := n.updateReading(func(r *reading) {
+		if sources != "" || !r.Known {
+			*r = reading{Known: true, Sources: sources, Version: version}
+		}
+	})
+	if err != nil { // the next start reaches the same verdict from the log of deploys
+		n.log.Warn("failed to record the state of script_dir", "error", err)
+	}
+}
+
+// A verdict says what a starting node does with its script_dir.
+type verdict struct {
+	deploy bool
+	reason string   // why files that differ from the last deploy are not deployed
+	read   *reading // what to record if the node starts without deploying, or nil
+	// rescues is set if the node has not read these files before, and they may replace modules
+	// that no node can load.
+	rescues bool
+}
+
+// judge compares script_dir with the node's last reading and the cluster's deploys. The archive is
+// nil if the node has no script_dir.
+func (n *Node) judge(ctx context.Context, archive []byte, active uint64) (verdict, error) {
+	if archive == nil {
+		return verdict{read: &reading{}}, nil
+	}
+	last, err := n.lastReading()
+	if err != nil {
+		return verdict{}, err
+	}
+	past, err := n.findDeploys(ctx, archive)
+	if err != nil {
+		return verdict{}, err
+	}
+	sources := script.SourceChecksum(archive)
+	now := &reading{Sources: sources, Version: past.newest}
+	switch {
+	case past.newest == active:
+		return verdict{read: now}, nil
+	case sources == last.Sources:
+		return verdict{reason: "it has not changed since this node last read it"}, nil
+	case past.rolledBack:
+		return verdict{reason: "its files were rolled back", read: now}, nil
+	case past.newest > last.Version:
+		// Another node has deployed this change already, for example in a rolling restart.
+		return verdict{reason: fmt.Sprintf("its files were version %d", past.newest), read: now,
+			rescues: true}, nil
+	case sources == last.Tried && active != last.TriedAt:
+		return verdict{reason: "there has been a deploy since this node read it"}, nil
+	case last.Known, last.Tried != "":
+		return verdict{deploy: true}, nil
+	case n.options.Cluster.AlwaysAlone() && !past.mayInclude:
+		// Up to feature level 7 such a node kept no reading, but deployed script_dir at every
+		// start. Files that it has never deployed have therefore changed.
+		return verdict{deploy: true}, nil
+	}
+	return verdict{reason: "this node reads it for the first time, so it may be outdated; " +
+		"'throng script reload' deploys it", read: now, rescues: true}, nil
+}
+
+// pastDeploys describes the cluster's deploys of one directory's files.
+type pastDeploys struct {
+	newest     uint64 // the newest version that had them, or 0
+	rolledBack bool
+	// mayInclude is set if an older release's archive may have been built from the same sources.
+	mayInclude bool
+}
+
+// findDeploys looks for the sources of an archive in the log of deploys.
+func (n *Node) findDeploys(ctx context.Context, archive []byte) (past pastDeploys, err error) {
+	all, err := n.modules.Versions(ctx)
+	if err != nil {
+		return past, err
+	}
+	same := []string{module.Checksum(archive)}
+	kept := all.Stored()
+	for _, checksum := range kept {
+		stored, err := n.findArchive(ctx, checksum)
+		if fault.CodeOf(err) == fault.NotFound { // another deploy has just displaced it
+			continue
+		}
+		if err != nil {
+			return past, err
+		}
+		if script.SameSources(stored, archive) || script.SameFiles(stored, archive) {
+			same = append(same, checksum)
+		}
+		// With only one archive, there is no later deploy that a new build could undo.
+		if len(kept) > 1 && script.SameUnbuiltFiles(stored, archive) {
+			past.mayInclude = true
+		}
+	}
+	for _, k := range all {
+		if slices.Contains(same, k.SHA256) {
+			past.newest = max(past.newest, k.Version)
+			past.rolledBack = past.rolledBack || k.RolledBack
+		}
+	}
+	return past, nil
+}
