@@ -107,8 +107,15 @@ func New() *cobra.Command {
 // readConfig reads the settings that the nodes will get from their file and the environment. The
 // file in --config also has the defaults of --script-dir and --database-url.
 func (o *clusterOptions) readConfig(stderr io.Writer) error {
+	// That file usually describes a real node, whose webhook and backups must not get test data.
+	if os.Getenv(config.FileVariable) != "" && o.configFile == "" {
+		fmt.Fprintln(stderr, config.FileVariable+" is not read: name that file with --config")
+	}
+	if err := os.Unsetenv(config.FileVariable); err != nil {
+		return err
+	}
 	sources := new(config.Flags).Sources(os.Environ())
-	sources.File = cmp.Or(o.configFile, sources.File)
+	sources.File = o.configFile
 	if o.configFile == "" && sources.IgnoresProject() {
 		fmt.Fprintln(stderr, "./throng.yaml is not read: to use it, add --config throng.yaml")
 	}
@@ -218,11 +225,6 @@ func runCluster(ctx context.Context, stdout, stderr io.Writer, o *clusterOptions
 			return c.Stop(context.WithoutCancel(ctx))
 		}
 		return err
-	}
-	if o.scriptDir != "" { // an existing cluster keeps its old modules until a reload
-		if _, err := c.Nodes[0].Script(ctx, "reload"); err != nil {
-			return process.Outcome(ctx, err)
-		}
 	}
 	for _, n := range c.Nodes {
 		if err := o.writePID(n); err != nil {

@@ -65,3 +65,13 @@ func TestPublicURLs(t *testing.T) {
 		})
 	}
 }
+
+// TestExportedConfigIsNotRead matters because that file usually names the live game's webhook and backups.
+func TestExportedConfigIsNotRead(t *testing.T) {
+	t.Setenv("THRONG_CONFIG", filepath.Join(t.TempDir(), "missing.yaml"))
+	var said strings.Builder
+	program.Must(t, new(clusterOptions).readConfig(&said))
+	if os.Getenv("THRONG_CONFIG") != "" || !strings.Contains(said.String(), "--config") {
+		t.Errorf("the nodes would inherit the file, or the notice is missing: %q", &said)
+	}
+}
