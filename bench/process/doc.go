@@ -7,5 +7,7 @@
 // Each child has its own process group, so Ctrl-C reaches only the benchmark, which then cleans up.
 // On Linux, the kernel kills the children of a benchmark that dies.
 //
+// Children inherit this process's environment, so a benchmark or demo first calls Isolate.
+//
 // Methods are safe for concurrent use, except for Throng's Start, Kill and Stop.
 package process

@@ -33,6 +33,11 @@ type Config struct {
 	Progress io.Writer // receives progress messages; may be nil
 	// Table returns the slot table of a new cluster with the given number of shards.
 	Table func(shards int) load.Table
+	// Variables holds the environment variables that the user has passed on to the servers.
+	Variables []string
+	// Shell is the environment from before process.Isolate. It is only for compilers, which need
+	// the user's settings and proxies, and for benchmarks that isolate themselves.
+	Shell []string
 }
 
 // Runner holds the servers, players and report of one benchmark run. Logf, Go, Fail and Players are

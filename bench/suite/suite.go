@@ -181,7 +181,7 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) error {
 
 // measure runs one benchmark, and compares it with the baseline if there is one.
 func (o *Options) measure(ctx context.Context, r *runner.Runner, p *part) {
-	if err := p.run(ctx, r.Config.Program, r.Config.Progress); err != nil {
+	if err := p.run(ctx, r.Config.Program, r.Config.Shell, &r.Config); err != nil {
 		p.Report = *report.New(p.Name)
 		p.Report.Check("it ran", false, "%v", err)
 	}
@@ -189,7 +189,8 @@ func (o *Options) measure(ctx context.Context, r *runner.Runner, p *part) {
 		return
 	}
 	r.Logf("the same with the baseline")
-	err := p.baseline.run(ctx, o.Baseline, r.Config.Progress)
+	// An older release does not isolate itself.
+	err := p.baseline.run(ctx, o.Baseline, os.Environ(), &r.Config)
 	compare(p.Name, &p.Report, &p.baseline.Report)
 	if err != nil {
 		p.Report.Check("the baseline ran", false, "%v", err)
@@ -212,11 +213,15 @@ func (o *Options) flags() string {
 // Command returns the command line that runs only this benchmark.
 func (p *part) Command() string { return "throng bench " + strings.Join(p.Args, " ") }
 
-func (p *part) run(ctx context.Context, program string, progress io.Writer) error {
-	cmd := exec.CommandContext(ctx, program,
-		slices.Concat([]string{"bench"}, p.Args, []string{"-o", "json"})...)
+func (p *part) run(ctx context.Context, program string, env []string, c *runner.Config) error {
+	args := slices.Concat([]string{"bench"}, p.Args, []string{"-o", "json"})
+	for _, variable := range c.Variables {
+		args = append(args, "--env", variable)
+	}
+	cmd := exec.CommandContext(ctx, program, args...)
+	cmd.Env = env
 	var out bytes.Buffer
-	last := lastLine{Writer: progress}
+	last := lastLine{Writer: c.Progress}
 	cmd.Stdout, cmd.Stderr = &out, &last
 	process.Bind(cmd)
 	// Interrupt the child, so that it stops its servers and removes their directories.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -62,8 +61,9 @@ func deadAfterWith(bug string) time.Duration {
 	return deadAfter
 }
 
-// build compiles a server with a planted bug into dir, and returns its path.
-func build(ctx context.Context, dir, bug string) (string, error) {
+// build compiles a server with a planted bug into dir, and returns its path. The compiler gets the
+// environment env, or this process's if that is nil.
+func build(ctx context.Context, dir, bug string, env []string) (string, error) {
 	flags, err := mutant.BuildFlags(dir, bugs()[bug].name)
 	if err != nil {
 		return "", fmt.Errorf("build a server with bug %s: %w", bug, err)
@@ -72,7 +72,8 @@ func build(ctx context.Context, dir, bug string) (string, error) {
 	args := slices.Concat([]string{"build", "-o", path}, flags, []string{program})
 	build := exec.CommandContext(ctx, "go", args...)
 	process.Bind(build) // no compiler process may keep running after dir is removed
-	build.Env = append(os.Environ(), "GOTMPDIR="+dir)
+	build.Env = env
+	build.Env = append(build.Environ(), "GOTMPDIR="+dir)
 	out, err := build.CombinedOutput()
 	if err != nil {
 		return "", fmt.Errorf("build a server with bug %s: %w: %s; "+

@@ -25,7 +25,7 @@ func TestBuildInterrupted(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() {
-		_, err := build(ctx, dir, "ack-early")
+		_, err := build(ctx, dir, "ack-early", nil)
 		ended <- err
 	}()
 	for len(ended) == 0 {

@@ -58,7 +58,7 @@ func open(ctx context.Context, r *runner.Runner, o *Options) (w *world, err erro
 	server := r.Config.Program
 	if o.Break != "" {
 		r.Logf("building a server with the bug %s", o.Break)
-		if server, err = build(ctx, w.dir, o.Break); err != nil {
+		if server, err = build(ctx, w.dir, o.Break, r.Config.Shell); err != nil {
 			return w, err
 		}
 	}

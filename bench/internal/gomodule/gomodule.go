@@ -34,7 +34,9 @@ func Server(ctx context.Context, r *runner.Runner, flags ...string) error {
 	r.Logf("building a server with the Go module; the first time takes a few minutes")
 	out := filepath.Join(filepath.Dir(file), "server.exe")
 	args := append([]string{"build", filepath.Dir(file), "--out", out}, flags...)
-	err = run(exec.CommandContext(ctx, cmp.Or(r.Config.Own.Program, self), args...))
+	cmd := exec.CommandContext(ctx, cmp.Or(r.Config.Own.Program, self), args...)
+	cmd.Env = r.Config.Shell
+	err = run(cmd)
 	r.Config.Own.Program = out
 	return err
 }
@@ -71,7 +73,8 @@ func Plugin(ctx context.Context, r *runner.Runner, nakama, dir string) error {
 	cmd := exec.CommandContext(ctx, "go", "build", "-mod=mod", "-buildmode=plugin", "-tags=",
 		fmt.Sprint("-trimpath=", has("-trimpath", "true")), "-o", filepath.Join(dir, "bench.so"))
 	cmd.Dir = filepath.Dir(file)
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=1", "GOWORK=off", "GOTOOLCHAIN="+info.GoVersion)
+	cmd.Env = r.Config.Shell
+	cmd.Env = append(cmd.Environ(), "CGO_ENABLED=1", "GOWORK=off", "GOTOOLCHAIN="+info.GoVersion)
 	return run(cmd)
 }
 

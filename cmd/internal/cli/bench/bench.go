@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/thronggrid/throng/bench/load"
+	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/report"
 	"github.com/thronggrid/throng/bench/runner"
 	"github.com/thronggrid/throng/cmd/internal/cli"
@@ -26,7 +27,10 @@ const help = `Measure Throng's performance, verifying every reply along the way.
 Each benchmark starts the servers it needs in a temporary directory and cleans up
 afterwards, also after Ctrl-C. Progress goes to stderr and the report to stdout,
 as a table or, with -o json, as one object. The exit code is 0 only if all checks
-pass. A missed performance target is reported but is not an error.`
+pass. A missed performance target is reported but is not an error.
+
+Benchmarks ignore THRONG_CONFIG and all other settings in the environment, so they
+cannot reach your game. --env passes on a variable.`
 
 // New returns the bench command.
 func New() *cobra.Command {
@@ -68,6 +72,7 @@ func newCommand(name string, run runner.Func, short, long string, examples ...st
 		Example: strings.Join(examples, "\n"), Args: cli.NoArgs, RunE: c.execute}
 	cli.AddOutput(c.Command, &c.output)
 	serverflags.AddDir(c.Command, &c.config.Own)
+	serverflags.AddEnv(c.Command, &c.config.Variables)
 	return c
 }
 
@@ -83,6 +88,9 @@ func (c *command) execute(cmd *cobra.Command, _ []string) (err error) {
 	}
 	if c.config.Program, err = os.Executable(); err != nil {
 		return fmt.Errorf("find this program: %w", err)
+	}
+	if c.config.Shell, err = process.Isolate(c.config.Variables); err != nil {
+		return exit.Usagef("--env: %w", err)
 	}
 	c.config.Progress = cmd.ErrOrStderr()
 	c.config.Table = func(shards int) load.Table { return shard.NewTable(shards) }
@@ -104,7 +112,11 @@ func noteFlags(r *report.Report, flags *pflag.FlagSet) {
 	flags.VisitAll(func(f *pflag.Flag) {
 		value := f.Value.String()
 		if list, ok := f.Value.(pflag.SliceValue); ok {
-			value = strings.Join(list.GetSlice(), ",")
+			items := list.GetSlice()
+			if f.Name == "env" {
+				items = variableNames(items)
+			}
+			value = strings.Join(items, ",")
 		}
 		if f.Hidden && !f.Changed {
 			return
@@ -113,6 +125,15 @@ func noteFlags(r *report.Report, flags *pflag.FlagSet) {
 			r.Env.Flags[f.Name] = value
 		}
 	})
+}
+
+// variableNames returns environment variables without their values, which may be passwords.
+func variableNames(variables []string) (names []string) {
+	for _, variable := range variables {
+		name, _, _ := strings.Cut(variable, "=")
+		names = append(names, name)
+	}
+	return names
 }
 
 func printReport(cmd *cobra.Command, output string, r *report.Report) error {

@@ -1,11 +1,17 @@
 package bench
 
 import (
+	"os"
 	"strings"
 	"testing"
 )
 
 func TestInvalidFlagsAreNamed(t *testing.T) {
+	for _, variable := range os.Environ() { // a benchmark that begins to run clears the environment
+		if name, value, _ := strings.Cut(variable, "="); name != "" {
+			t.Setenv(name, value)
+		}
+	}
 	for _, c := range []struct{ args, says string }{
 		{"chat --protocol json --seconds 0 -o json", "--seconds 0"},
 		{"chat --protocol json --nodes 3 --rate 5", "leave --nodes and --rate out"},
@@ -35,6 +41,7 @@ func TestInvalidFlagsAreNamed(t *testing.T) {
 		{"all --full", "need each other"},
 		{"all --full --nakama ./missing", "--nakama: "},
 		{"all --full --nakama go --only T3", "cannot be combined"},
+		{"chat --env =1", "--env"},
 		{"aged --accounts 0", "--accounts 0:"},
 		{"reshard --aged -1", "--aged -1:"},
 		{"boards --nodes 3 --restarts 2", "single node"},

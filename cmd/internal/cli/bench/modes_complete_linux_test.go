@@ -93,7 +93,7 @@ func eachFlag(cmd *cobra.Command, visit func(name string, f *pflag.Flag)) {
 		command = other
 	}
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		if !f.Hidden && f.Name != "dir" && f.Name != "output" {
+		if !f.Hidden && f.Name != "dir" && f.Name != "env" && f.Name != "output" {
 			visit(command+" --"+f.Name, f)
 		}
 	})

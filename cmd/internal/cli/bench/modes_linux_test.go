@@ -22,7 +22,7 @@ type mode struct {
 	name string
 	// args follows "throng bench". $DIR is an empty directory, $THRONG is the program, and setUp may add variables.
 	args    string
-	env     string // space-separated variables, which also configure the servers
+	env     string // space-separated variables for --env
 	sockets int    // if not zero, the open file limit allows only this many connections
 	setUp   []func(*trial)
 
@@ -116,15 +116,17 @@ func (x *trial) expand(text string) []string {
 func (x *trial) execute() (stdout []byte, stderr string, _ error) {
 	dir := x.TempDir()
 	args := slices.Concat([]string{"throng", "bench"}, x.expand(x.mode.args), []string{"--dir", dir, "-o", "json"})
+	for _, variable := range x.expand(x.mode.env) {
+		args = append(args, "--env", variable)
+	}
 	if x.mode.sockets > 0 {
 		limit := fmt.Sprintf(`ulimit -n %d && exec "$@"`, x.mode.sockets+listen.FilesReserve)
 		args = append([]string{"sh", "-c", limit, "sh"}, args...)
 	}
 	var out, progress bytes.Buffer
 	cmd := exec.Command(args[0], args[1:]...)
-	cmd.Env = append(program.BuildEnv(), x.expand(x.mode.env)...)
 	// BuildEnv suits a benchmark that compiles a server, but the servers need the usual garbage collector.
-	cmd.Env = append(cmd.Env, "GOGC=", "GOMEMLIMIT=")
+	cmd.Env = append(program.BuildEnv(), "GOGC=", "GOMEMLIMIT=")
 	cmd.Stdout = &out
 	cmd.Stderr = &progress
 	wait, err := program.StartChild(cmd)

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/thronggrid/throng/bench/demo"
+	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/cmd/internal/cli"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/cmd/internal/cli/serverflags"
@@ -22,7 +23,8 @@ of twenty and submit scores, each at the pace of a hurried player. Every third b
 behaves like Nakama's SDKs: HTTP for logins and scores, and a realtime socket for
 chat. The others use Throng's protocol, in the same rooms and leaderboard.
 
-The demo starts its own server in a temporary directory on a free port. On a
+The demo starts its own server in a temporary directory on a free port, without
+THRONG_CONFIG or any other setting from the environment (see --env). On a
 terminal it redraws a screen every second, which also shows the address and the
 server key file for your own clients. Otherwise, or if TERM is dumb, it prints a
 line every five seconds. Both show a link that logs in to the web console.
@@ -51,10 +53,11 @@ const example = `  throng demo
 func New() *cobra.Command {
 	o := demo.Defaults()
 	var output string
+	var variables []string
 	cmd := &cobra.Command{
 		Use: "demo", Short: "Show a server or a cluster under load from bots", Long: help,
 		Example: example, Args: cli.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return run(cmd, o, output) },
+		RunE: func(cmd *cobra.Command, _ []string) error { return run(cmd, o, output, variables) },
 	}
 	flags := cmd.Flags()
 	flags.IntVar(&o.Bots, "bots", o.Bots, "`number` of bots")
@@ -65,11 +68,12 @@ func New() *cobra.Command {
 	flags.StringVar(&o.APIKey, "api-key", o.APIKey,
 		"the server's api_key, the `text` that Nakama's SDKs log in with")
 	serverflags.Add(cmd, &o.Server, "")
+	serverflags.AddEnv(cmd, &variables)
 	cli.AddOutput(cmd, &output)
 	return cmd
 }
 
-func run(cmd *cobra.Command, o demo.Options, output string) error {
+func run(cmd *cobra.Command, o demo.Options, output string, variables []string) error {
 	if err := o.Check(); err != nil {
 		return exit.AsUsage(err)
 	}
@@ -78,6 +82,9 @@ func run(cmd *cobra.Command, o demo.Options, output string) error {
 	}
 	if err := serverflags.CheckFiles("--bots", o.Bots, o.Server.Addr == ""); err != nil {
 		return err
+	}
+	if _, err := process.Isolate(variables); err != nil {
+		return exit.Usagef("--env: %w", err)
 	}
 	ctx, stop := cli.UntilSignal(cmd.Context())
 	defer stop()

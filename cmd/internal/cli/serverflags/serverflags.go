@@ -35,6 +35,12 @@ func AddDir(cmd *cobra.Command, o *process.Own) {
 		"parent `directory` for temporary data (default: the system's temporary directory)")
 }
 
+// AddEnv registers --env, whose values are for process.Isolate.
+func AddEnv(cmd *cobra.Command, variables *[]string) {
+	cmd.Flags().StringArrayVar(variables, "env", nil,
+		"environment variable to keep (`NAME`) or set (NAME=VALUE), such as a THRONG_ setting")
+}
+
 // filesReserve is the number of file descriptors that a benchmark needs besides its connections.
 const filesReserve = 200
 
