@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"time"
 
 	"github.com/thronggrid/throng/grid/fault"
@@ -15,10 +16,10 @@ import (
 // BackupStall is the default write timeout while streaming a backup.
 const BackupStall = 30 * time.Second
 
-// BackupQuery selects what is in a backup.
+// BackupQuery selects what is in a backup. The zero value is the whole game, without keys.
 type BackupQuery struct {
-	Keys    bool // include the node's key files
-	Records bool // include the records even if they are in a database
+	Keys           bool // include the node's key files
+	WithoutRecords bool // leave out the records if they are in a database
 }
 
 // DiskRoom describes a node's disk, in bytes, as disk.Room does. It accompanies a backup, so that a
@@ -50,23 +51,20 @@ func backup(c *route.Call) (any, error) {
 	if s.options.Node.Backup == nil {
 		return nil, fault.New(fault.Unimplemented, "this node does not support backups")
 	}
-	q := BackupQuery{Records: r.URL.Query().Get("records") == "1"}
-	switch keys := r.URL.Query().Get("keys"); keys {
-	case "", "0":
-	case "1":
-		// The key files include the admin token, which has every scope.
+	q, err := readBackupQuery(r.URL.Query())
+	if err != nil {
+		return nil, err
+	}
+	if q.Keys { // whoever has them can act as the backend, and as any player
 		if err := c.Require(route.StaffManage); err != nil {
 			return nil, err
 		}
-		q.Keys = true
-	default:
-		return nil, fault.New(fault.InvalidArgument, "keys=%q: want 0 or 1", keys)
 	}
 	if measure := s.options.Node.DiskRoom; measure != nil {
 		c.Writer.Header().Set(diskRoomHeader, measure().String())
 	}
 	out := newStream(c, "throng.backup")
-	err := s.options.Node.Backup(r.Context(), out, q)
+	err = s.options.Node.Backup(r.Context(), out, q)
 	switch {
 	case err == nil:
 		s.options.Logger.Info("a backup was taken over HTTP", "bytes", out.bytes, "keys", q.Keys)
@@ -75,6 +73,18 @@ func backup(c *route.Call) (any, error) {
 			"bytes", out.bytes, "error", err)
 	}
 	return nil, err
+}
+
+func readBackupQuery(values url.Values) (BackupQuery, error) {
+	for _, name := range []string{"keys", "records"} {
+		if text := values.Get(name); text != "" && text != "0" && text != "1" {
+			return BackupQuery{}, fault.New(fault.InvalidArgument, "%s=%q: want 0 or 1", name, text)
+		}
+	}
+	return BackupQuery{
+		Keys:           values.Get("keys") == "1",
+		WithoutRecords: values.Get("records") == "0",
+	}, nil
 }
 
 // stream is a response body that sets a new deadline before each write, to detect a stalled client.

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/url"
 	"os"
 	"strings"
 	"testing"
@@ -52,6 +53,24 @@ func TestBackup(t *testing.T) {
 	}
 	if status, text, err := post("?keys=1"); status != http.StatusOK || err == nil {
 		t.Errorf("a backup that ends early: %d, %d bytes, and no error", status, len(text))
+	}
+}
+
+func TestBackupQuery(t *testing.T) {
+	for text, want := range map[string]BackupQuery{
+		"":                 {},
+		"records=&keys=":   {},
+		"records=1&keys=0": {},
+		"records=0":        {WithoutRecords: true},
+		"keys=1":           {Keys: true},
+	} {
+		values, _ := url.ParseQuery(text)
+		if got, err := readBackupQuery(values); got != want || err != nil {
+			t.Errorf("%q: got %+v, %v, want %+v", text, got, err, want)
+		}
+	}
+	if _, err := readBackupQuery(url.Values{"records": {"true"}}); fault.CodeOf(err) != fault.InvalidArgument {
+		t.Errorf("records=true: %v", err)
 	}
 }
 

@@ -148,6 +148,8 @@ type (
 		Node uint32 `json:"node" audit:"detail"`
 	}
 	backupQuery struct {
-		Keys int `json:"keys,omitempty" audit:"detail"`
+		Keys int `json:"keys,omitempty" audit:"detail"` // 1 adds the node's keys
+		// Records is 0 to leave out the records in a database. The default is 1.
+		Records *int `json:"records,omitempty" audit:"detail"`
 	}
 )

@@ -20,7 +20,7 @@ func (b *Backups) keys() []Key {
 	return []Key{{
 		Name: "backup_url",
 		Doc: "directory or `URL` (s3://bucket/prefix) for scheduled backups, the same on all " +
-			"nodes. The backups include the keys in data_dir (default none)",
+			"nodes (default none)",
 		value: &text{at: &b.URL, check: optional(checkBackupURL), password: true},
 	}, {
 		Name:  "backup_interval",

@@ -128,7 +128,7 @@ func (n *Node) writeBackup(ctx context.Context, w io.Writer, q admin.BackupQuery
 			return err
 		}
 	}
-	if n.database != nil && q.Records {
+	if n.database != nil && !q.WithoutRecords {
 		err = n.writeWholeBackup(ctx, w, n.database.Store, slot.Tables(), o)
 	} else if n.records == nil {
 		_, err = n.core.Cluster.Backup(ctx, w, o.Version, o.Secrets)

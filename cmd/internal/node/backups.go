@@ -50,7 +50,7 @@ func (n *Node) openBackups(ctx context.Context) error {
 		Inherits: restoredAt != 0 || n.core.Cluster.Number() != 1,
 		Leads:    func() bool { return n.core.Cluster.Leads() && !n.stopping.Load() },
 		Write: func(ctx context.Context, w io.Writer) error {
-			return n.writeBackup(ctx, w, admin.BackupQuery{Keys: true, Records: c.Records})
+			return n.writeBackup(ctx, w, admin.BackupQuery{WithoutRecords: !c.Records})
 		},
 		Verify: n.verifyBackup,
 	})

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 
 	"github.com/thronggrid/throng/cmd/internal/datadir"
-	"github.com/thronggrid/throng/cmd/internal/secret"
 	"github.com/thronggrid/throng/durable/backup/store"
 	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/durable/sql"
@@ -36,8 +35,8 @@ func (m *migration) saveBackup(ctx context.Context) error {
 
 	// This node's earlier attempts only take room, since their data is still here. Another node's
 	// backup may belong to a command that is about to raise the level.
-	prefix := fmt.Sprintf("level-%d-node-%d-%v-", m.from, m.core.Cluster.Number(),
-		m.core.Topology.Topology().Cluster)
+	prefix := fmt.Sprintf("%s%d-node-%d-%v-", store.MigrationPrefix, m.from,
+		m.core.Cluster.Number(), m.core.Topology.Topology().Cluster)
 	_ = to.Discard(ctx, prefix) // a retention lock may keep them, and Save reports any other fault
 	name := prefix + m.now().UTC().Format("20060102T150405Z") + store.Extension
 
@@ -65,23 +64,18 @@ func (m *migration) saveBackup(ctx context.Context) error {
 	return nil
 }
 
-// writeOldData writes a backup with the keys, and with the given tables of the database. It opens
-// the database only for reading, so that the old release can still use it.
+// writeOldData writes a backup with the given tables of the database. It opens the database only
+// for reading, so that the old release can still use it.
 func (m *migration) writeOldData(ctx context.Context, w io.Writer, tables []*record.Table) error {
 	if len(tables) == 0 {
-		return m.writeBackup(ctx, w, admin.BackupQuery{Keys: true})
-	}
-	keys, err := secret.ReadForBackup(m.config.Node.DataDir)
-	if err != nil {
-		return err
+		return m.writeBackup(ctx, w, admin.BackupQuery{WithoutRecords: true})
 	}
 	db, err := readDatabase(ctx, m.config.Node.DatabaseURL, tables, m.log)
 	if err != nil {
 		return err
 	}
 	defer db.Close()
-	o := host.BackupOptions{Version: m.version, Secrets: keys}
-	return m.writeWholeBackup(ctx, w, db, tables, o)
+	return m.writeWholeBackup(ctx, w, db, tables, host.BackupOptions{Version: m.version})
 }
 
 // databaseTables returns the record tables that the cluster's database has, in their stored

@@ -32,7 +32,10 @@ func TestWhatCannotBeReadIsNotMissing(t *testing.T) {
 		"a first node":       func() error { _, err := n.firstKeys(); return err },
 		"the cluster's keys": func() error { return writeSecret(filepath.Join(dir, "server.key"), "another") },
 		"a backup of keys":   func() error { _, err := secret.ReadForBackup(dir); return err },
-		"a backup at rest":   func() error { _, err := offline.Backup(t.Context(), dir, "", true, nil); return err },
+		"a backup at rest": func() error {
+			_, err := offline.Backup(t.Context(), dir, offline.BackupOptions{Keys: true})
+			return err
+		},
 	} {
 		err := f()
 		if !errors.Is(err, syscall.ELOOP) || strings.Contains(err.Error(), "is not") {

@@ -313,7 +313,7 @@ func (s *Store) Latest(ctx context.Context) (latest Entry, err error) {
 	}
 	switch len(newest) {
 	case 0:
-		return latest, errors.New(s.Locate("") + " has no finished scheduled backup")
+		return latest, errors.New(s.DescribeEmpty(ctx))
 	case 1:
 		return latest, nil
 	}

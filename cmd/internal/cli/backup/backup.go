@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/url"
+	"os"
 	"slices"
 	"time"
 
@@ -34,22 +35,20 @@ clients, each node pauses its backup work for two thirds of the time.
 
 ` + adminclient.Help + `
 
-The file contains the database's records only with --with-records. Otherwise,
-back up the database afterwards with its own tools.
+The file contains the whole game, including the records in the database, unless
+you leave those out with --with-records=false.
 
 Use --data-dir to back up a stopped node. This opens no ports and does not
-modify the directory, which may be read-only.
+modify the directory, which may be read-only. If the node has a database, name
+it with --database-url, unless the configuration does.
 
 FILE appears only after the backup is complete, synced and verified;
 --verify=false skips recomputing the digests. The command prints each shard's
 log position (term and index) and state digest. A leaderboard period whose file
 is damaged is left out, and the verification names it.
 
-The keys in the data directory (server.key and token.keys) are included only
-with --with-keys; protect such a backup like a password. Without them, a
-restored node generates new keys and rejects existing player tokens. Keys stored
-elsewhere (server_key_file, token_keys_file) are never included, so copy them
-yourself.
+No backup contains keys, so keep a copy of them. --with-keys adds server.key and
+token.keys if they are in the data directory; protect that file like a password.
 
 For scheduled backups to a directory or to S3, set backup_url on the nodes.`
 
@@ -61,12 +60,13 @@ const backupExample = `  %[1]s backup --admin-token-file data/admin.token today.
   %[1]s restore --data-dir restored today.throng`
 
 type backupFlags struct {
-	node    adminclient.Client
-	dataDir string
-	keys    bool
-	records bool
-	verify  bool
-	output  string
+	node        adminclient.Client
+	dataDir     string
+	databaseURL string
+	keys        bool
+	records     bool
+	verify      bool
+	output      string
 }
 
 // New returns the backup command. The parent argument, such as "throng admin", prefixes the
@@ -90,7 +90,9 @@ func New(parent string) *cobra.Command {
 	f.node.AddFlags(flags)
 	flags.StringVar(&f.dataDir, "data-dir", "",
 		"back up the data `directory` of a stopped node")
-	flags.BoolVar(&f.records, "with-records", false, "include the records in the node's database")
+	flags.StringVar(&f.databaseURL, "database-url", "",
+		"with --data-dir: `URL` of the node's database (default: the configured database_url)")
+	flags.BoolVar(&f.records, "with-records", true, "include the records in the node's database")
 	flags.BoolVar(&f.keys, "with-keys", false, "include the keys in the node's data directory")
 	flags.BoolVar(&f.verify, "verify", true, "read the file back and recompute all digests")
 	cli.AddOutput(cmd, &f.output)
@@ -103,6 +105,14 @@ func (f *backupFlags) check(cmd *cobra.Command) error {
 		if f.dataDir != "" && cmd.Flags().Changed(flag) {
 			return exit.Usagef(
 				"--data-dir is for a stopped node and --%s for a running one: use only one", flag)
+		}
+	}
+	if f.databaseURL != "" {
+		if f.dataDir == "" {
+			return exit.Usagef("--database-url needs --data-dir: a running node reads its own")
+		}
+		if err := config.CheckDatabase(f.databaseURL); err != nil {
+			return exit.Usagef("--database-url: %w", err)
 		}
 	}
 	if f.dataDir == "" {
@@ -156,21 +166,37 @@ func (f *backupFlags) save(
 // open starts a backup and returns it as a stream, with the state of a running node's disk.
 func (f *backupFlags) open(ctx context.Context, version string) (io.ReadCloser, disk.Room, error) {
 	if f.dataDir != "" {
-		fatal := func(err error) { exit.DiskFailure(slog.Default(), err, nil) }
-		from, err := offline.Backup(ctx, f.dataDir, version, f.keys, fatal)
+		from, err := offline.Backup(ctx, f.dataDir, offline.BackupOptions{
+			Version: version, Keys: f.keys, WithoutRecords: !f.records, DatabaseURL: f.findDatabase,
+			Fatal: func(err error) { exit.DiskFailure(slog.Default(), err, nil) },
+		})
 		return from, disk.Room{}, err
 	}
-	query := url.Values{}
-	for name, wanted := range map[string]bool{"keys": f.keys, "records": f.records} {
-		if wanted {
-			query.Set(name, "1")
-		}
+	// Always ask for the records, because a node of 0.7.0 leaves them out by default.
+	query := url.Values{"records": {"1"}}
+	if !f.records {
+		query.Set("records", "0")
+	}
+	if f.keys {
+		query.Set("keys", "1")
 	}
 	r, err := f.node.Response(ctx, http.MethodPost, "/admin/backup?"+query.Encode(), nil)
 	if err != nil {
 		return nil, disk.Room{}, err
 	}
 	return r.Body, disk.Room(admin.DiskRoomOf(r.Header)), nil
+}
+
+// findDatabase returns the URL of a stopped node's database, or "" if nothing names it.
+func (f *backupFlags) findDatabase() (string, error) {
+	if f.databaseURL != "" {
+		return f.databaseURL, nil
+	}
+	c, err := config.Load(new(config.Flags).Sources(os.Environ()))
+	if err != nil {
+		return "", err
+	}
+	return c.Node.DatabaseURL, nil
 }
 
 // backupJSON is the output of the backup and restore commands. The JSON names are stable.

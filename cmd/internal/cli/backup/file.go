@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -121,4 +122,12 @@ func openBackup(file string, to *progress.Bar, f func(*backup.Reader) error) err
 		return err
 	}
 	return f(r)
+}
+
+// OmitsRecords reports whether a backup's tables are empty because the records were in a database.
+func OmitsRecords(n *backup.Node) bool {
+	has := func(key string) bool {
+		return slices.ContainsFunc(n.Settings, func(s backup.Setting) bool { return s.Key == key })
+	}
+	return has(host.DatabaseSetting) && !has(host.RecordsSetting)
 }

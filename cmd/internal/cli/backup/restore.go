@@ -3,6 +3,7 @@ package backup
 import (
 	"fmt"
 	"log/slog"
+	"path/filepath"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -31,6 +32,10 @@ restore is interrupted, remove the directory and restore again.
 
 Restored files belong to the owner of the directory, or of its parent if it does
 not exist yet, so root can restore on behalf of a service.
+
+A backup has no keys, unless it was taken with --with-keys. Give the node your
+copy of them, or it generates new ones: players then log in again, and backends
+need the new server key.
 
 The restored node holds all shards. To rebuild a cluster, start it with
 --bootstrap and start the other nodes with --join. If the game does not fit into
@@ -108,27 +113,33 @@ func restore(cmd *cobra.Command, file, dataDir, output string) error {
 		fmt.Fprintf(cmd.ErrOrStderr(), "%s belongs to root, like its parent directory: a service "+
 			"that runs as another user needs chown -R\n", dataDir)
 	}
-	if err := printBackup(cmd.OutOrStdout(), output, file, &sum); err != nil || output == "json" {
+	if err := printBackup(cmd.OutOrStdout(), output, file, &sum); err != nil {
 		return err
+	}
+	if OmitsRecords(&sum.Node) {
+		fmt.Fprint(cmd.ErrOrStderr(), "\nThe backup has no wallets, saves or other records. "+
+			"Start the node with its database, or with a dump of it.\n")
 	}
 	fmt.Fprintf(cmd.ErrOrStderr(), "\nStart the node with 'throng serve --data-dir %s'.\n"+
 		"The game is open or closed as it was in the backup; add --closed to keep players out.\n"+
-		"For a cluster or a database, see 'throng restore --help'.\n%s", dataDir, keyAdvice(keys))
+		"For a cluster or a database, see 'throng restore --help'.\n%s",
+		dataDir, keyAdvice(dataDir, keys))
 	return nil
 }
 
 // keyAdvice explains which keys the node will use, given the names of the restored key files.
-func keyAdvice(restored []string) (text string) {
-	for _, key := range []struct{ file, effect string }{
-		{secret.Server.Base, "your backend will need the new key"},
-		{secret.TokenKeys, "players will have to log in again"},
+func keyAdvice(dataDir string, restored []string) (text string) {
+	for _, key := range []struct{ file, setting, effect string }{
+		{secret.Server.Base, "server_key_file", "your backends need the new one"},
+		{secret.TokenKeys, "token_keys_file", "all players have to log in again"},
 	} {
 		if slices.Contains(restored, key.file) {
-			text += key.file + " was restored from the backup.\n"
+			text += "\n" + key.file + " was restored from the backup.\n"
 			continue
 		}
-		text += key.file + " is not in the backup. Unless you supply it, the node generates a " +
-			"new one, and " + key.effect + ".\n"
+		text += fmt.Sprintf("\n%s is not in the backup. The node generates it, and %s.\n"+
+			"To keep your old file, copy it to %s before the start, or set %s.\n",
+			key.file, key.effect, filepath.Join(dataDir, key.file), key.setting)
 	}
 	return text
 }

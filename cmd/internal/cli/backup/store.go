@@ -132,8 +132,8 @@ func runList(cmd *cobra.Command, location, output string) error {
 	if err != nil {
 		return err
 	}
-	if len(entries) == 0 {
-		fmt.Fprintf(cmd.ErrOrStderr(), "%s has no scheduled backups\n", from.Locate(""))
+	if !slices.ContainsFunc(entries, func(e store.Entry) bool { return !e.Unfinished }) {
+		fmt.Fprintln(cmd.ErrOrStderr(), from.DescribeEmpty(cmd.Context()))
 	}
 	out := []entryJSON{}
 	for _, e := range entries {

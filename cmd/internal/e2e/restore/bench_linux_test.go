@@ -63,7 +63,7 @@ func BenchmarkWholeBackup(b *testing.B) {
 		}
 		program.Must(b, cmd.Wait())
 		lines := strings.Split(strings.TrimSpace(said.String()), "\n")
-		b.Logf("%v: %.1f s; command %d MiB; server %d MiB, from %d; %s", args[:3], time.Since(began).Seconds(),
+		b.Logf("%v: %.1f s; command %d MiB; server %d MiB, from %d; %s", args[:2], time.Since(began).Seconds(),
 			own, peakMiB(server), before, lines[len(lines)-1])
 	}
 	var list []byte
@@ -75,7 +75,7 @@ func BenchmarkWholeBackup(b *testing.B) {
 		for _, key := range keys {
 			save(*wholePlayers, string(key))
 		}
-		measure("backup", "--with-records", keys)
+		measure("backup", keys)
 		save(1000, "a")
 		measure("admin", "damage", "restore", keys, "--players", "players", "--collection", "saves")
 	}

@@ -48,7 +48,7 @@ func TestIncident(t *testing.T) {
 	in := startIncident(t)
 	in.play(200)
 	backup := filepath.Join(t.TempDir(), "before.throng")
-	in.throng(0, "backup", "--with-records", backup)
+	in.throng(0, "backup", backup)
 	for _, p := range in.players {
 		p.saved.level, p.saved.score = p.level, p.score
 	}

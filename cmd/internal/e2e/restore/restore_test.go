@@ -78,12 +78,12 @@ func TestWithDatabase(t *testing.T) {
 		say(t, s, "first")
 		older = pg.Copy(t, url)
 		say(t, s, "before")
-		s.Admin(t, "backup", file)
+		s.Admin(t, "backup", "--with-records=false", file)
 		say(t, s, "after")
 		s.Admin(t, "checkpoint", "now")
 	})
 	stopped, newer, checkpointed := file+".stopped", pg.Copy(t, url), pg.Copy(t, url)
-	program.Run(t, "backup", "--data-dir", dir, stopped)
+	program.Run(t, "backup", "--data-dir", dir, "--with-records=false", stopped)
 
 	for name, test := range map[string]func(*testing.T){
 		"older dump": func(t *testing.T) {

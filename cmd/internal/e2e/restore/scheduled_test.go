@@ -57,10 +57,9 @@ func TestLostDisk(t *testing.T) {
 	const url = "s3://my-bucket/game"
 	flags := []string{"--backup-url", url, "--backup-interval", "1s", "--backups-kept", "1"}
 	var g *game.Game
-	var key string
 	step(t, "play", func(t *testing.T) {
 		s := serve(t, t.TempDir(), "", append(flags, "--script-dir", game.Modules)...)
-		g, key = game.Fill(t, s.Node, "game"), s.Key
+		g = game.Fill(t, s.Node, "game")
 		awaitBackup(t, s.HTTP)
 	})
 	before := verified(t, url)
@@ -78,7 +77,7 @@ func TestLostDisk(t *testing.T) {
 		t.Errorf("restore must refuse to choose, and offer %s: %v\n%s", good, err, said)
 	}
 	s := serve(t, game.Restore(t, good), "")
-	g.Check(t, game.Node{Addr: s.Addr, Key: key})
+	g.Check(t, s.Node)
 	g.Finish(t, s.Node)
 }
 
@@ -187,7 +186,7 @@ func TestEverythingLost(t *testing.T) {
 	refused(t, dir, other, "database")
 	step(t, "restore", func(t *testing.T) { g.Check(t, serve(t, dir, empty).Node) })
 	stopped := filepath.Join(t.TempDir(), "stopped")
-	program.Run(t, "backup", "--data-dir", dir, stopped)
+	program.Run(t, "backup", "--data-dir", dir, "--with-records=false", stopped)
 	s := serve(t, dir, empty)
 	program.Must(t, s.Login("player-ada"), os.WriteFile(stopped+".csv", []byte("username\nplayer-ada"), 0o600))
 	said, _ := exec.Command("throng", "admin", "damage", "restore", stopped, "--players", stopped+".csv",

@@ -31,8 +31,8 @@ func TestOntoSeveralNodes(t *testing.T) {
 		defer refusal.Wait()
 		g = game.Fill(t, s.Node, "game")
 		say(t, s, "before")
-		s.Admin(t, "backup", file)
-		s.Admin(t, "backup", "--with-records", file+".whole")
+		s.Admin(t, "backup", "--with-records=false", file)
+		s.Admin(t, "backup", file+".whole")
 		say(t, s, "after")
 		// Check fails if the newer checkpoint is restored in place of the backup.
 		g.Do(t, s.Node, `board.submit {"board":"$name-laps","owner":"$ada","score":1}`)

@@ -78,7 +78,7 @@ func (in *twoBadVersions) playGoodVersion() {
 	in.play(in.duelists, 200)
 	in.finishAll()
 	in.finish(in.startDuel(in.cheater, in.refunded), cheatedScore)
-	in.command("backup --with-records " + in.backup)
+	in.command("backup " + in.backup)
 	for _, p := range in.duelists {
 		clear(p.paidFor)
 	}

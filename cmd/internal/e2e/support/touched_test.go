@@ -76,13 +76,13 @@ func restoreOnlyTouched(t *testing.T, flags ...string) {
 	}
 	play("good", "player-ann", "player-bo", "player-cy")
 	program.Must(t, s.Login("player-di"))
-	s.Admin(t, "backup", "--with-records", filepath.Join(bucket, store.Name(time.Now().Add(-time.Hour), grid.ID{1})))
+	s.Admin(t, "backup", filepath.Join(bucket, store.Name(time.Now().Add(-time.Hour), grid.ID{1})))
 	play("bad", "player-ann")
 	play("inflate", "player-ann", "player-di", "player-new")
 	play("remove", "player-bo")
 	play("later", "player-ann", "player-cy")
 	tooNew := filepath.Join(bucket, store.Name(time.Now(), grid.ID{1}))
-	s.Admin(t, "backup", "--with-records", tooNew)
+	s.Admin(t, "backup", tooNew)
 
 	has(damage("list", "--version", "1", "--function", "bad", "--function", "inflate"),
 		"bad", "saves", "(board) top", "!later", "!gap")

@@ -94,16 +94,15 @@ func mixedCluster(t *testing.T, old string) {
 	nodes := u.cluster.Nodes
 	at := func(i int) game.Node { return game.Node{Addr: nodes[i].Addr, Key: u.cluster.Key} }
 	games := []*game.Game{game.Fill(t, at(0), "before")}
-	_, backupErr := nodes[2].Admin(t.Context(), "backup", file)
+	_, backupErr := nodes[2].Admin(t.Context(), "backup", "--with-records=false", file)
 	_, err := nodes[0].Admin(t.Context(), "checkpoint", "now")
 	program.Must(t, backupErr, err)
 	t.Run("backup", func(t *testing.T) {
 		games[0].Check(t, game.Serve(t, next, game.Restore(t, file), "--database-url", pg.Copy(t, url)).Node)
 	})
-	t.Run("backup with records", func(t *testing.T) {
+	t.Run("backup with this version's command", func(t *testing.T) {
 		whole := filepath.Join(t.TempDir(), "whole.throng")
-		_, err := nodes[1].Admin(t.Context(), "backup", "--with-records", whole)
-		program.Must(t, err)
+		program.Run(t, append([]string{"backup", whole}, nodes[1].AdminFlags()...)...)
 		games[0].Check(t, game.Serve(t, next, game.Restore(t, whole), "--database-url", pg.Create(t)).Node)
 	})
 	t.Run("checkpoint", func(t *testing.T) {

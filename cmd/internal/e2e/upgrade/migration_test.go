@@ -66,7 +66,7 @@ func checkLevel(t *testing.T, s game.Server, want int) {
 // newestLevel is the level of the test's binary, which simulates the release after the open level.
 const newestLevel = program.LastRelease + 2
 
-// checkOldBackup checks that a backup is from before the migration, and has the whole game.
+// checkOldBackup checks that a backup is from before the migration, and has the whole game but no keys.
 func checkOldBackup(t *testing.T, file string, level int, want *seen, flags ...string) {
 	t.Helper()
 	in, err := os.Open(file)
@@ -77,7 +77,11 @@ func checkOldBackup(t *testing.T, file string, level int, want *seen, flags ...s
 			t.Errorf("shard %d of the backup is at level %d, want %d", i, got, level)
 		}
 	}
-	want.check(t, game.Serve(t, "throng", game.Restore(t, file), append(flags, game.KeepSeats)...))
+	dir := game.Restore(t, file)
+	if keys, _ := filepath.Glob(filepath.Join(dir, "*.key*")); len(keys) > 0 {
+		t.Errorf("the backup has %v", keys)
+	}
+	want.check(t, game.Serve(t, "throng", dir, append(flags, game.KeepSeats)...))
 }
 
 func lastReleaseIsNotMigrated(t *testing.T, _ *postgres.Local) {

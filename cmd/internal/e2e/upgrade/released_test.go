@@ -80,7 +80,8 @@ func checkReplay(t *testing.T, r released) {
 	file, err := os.Open(r.path("replayed.throng"))
 	program.Must(t, err)
 	defer file.Close()
-	stream, err := offline.Backup(t.Context(), r.path("node"), program.Version, false, func(err error) { t.Error(err) })
+	stream, err := offline.Backup(t.Context(), r.path("node"), offline.BackupOptions{
+		Version: program.Version, WithoutRecords: true, Fatal: func(err error) { t.Error(err) }})
 	program.Must(t, err)
 	defer stream.Close()
 	got, want := shardsOf(t, stream), shardsOf(t, file)

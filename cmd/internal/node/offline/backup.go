@@ -18,12 +18,20 @@ import (
 	"github.com/thronggrid/throng/shard/host"
 )
 
-// Backup streams a backup of a stopped node, including its key files if keys is set. It does not
-// write to the data directory, which may be read-only or belong to another user. fatal is called on
-// an unrecoverable storage error.
-func Backup(
-	ctx context.Context, dataDir, version string, keys bool, fatal func(error),
-) (io.ReadCloser, error) {
+// BackupOptions configures Backup.
+type BackupOptions struct {
+	Version        string // the program's version
+	Keys           bool   // include the node's key files
+	WithoutRecords bool   // leave out the records if they are in a database
+	// DatabaseURL returns the URL of the node's database, or "" if it is unknown. It is called only
+	// if the backup needs a database.
+	DatabaseURL func() (string, error)
+	Fatal       func(error) // called on an unrecoverable storage error
+}
+
+// Backup streams a backup of a stopped node. It does not write to the data directory, which may be
+// read-only or belong to another user.
+func Backup(ctx context.Context, dataDir string, o BackupOptions) (io.ReadCloser, error) {
 	was, err := LogMarks(dataDir)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -36,7 +44,7 @@ func Backup(
 	}
 	out, in := io.Pipe()
 	go func() {
-		err := writeBackup(ctx, in, dataDir, version, keys, fatal)
+		err := writeBackup(ctx, in, dataDir, o)
 		if is, marksErr := LogMarks(dataDir); marksErr != nil {
 			err = marksErr
 		} else if !bytes.Equal(was, is) {
@@ -61,21 +69,26 @@ func LogMarks(dataDir string) ([]byte, error) {
 	return os.ReadFile(filepath.Join(dataDir, datadir.LogMarks))
 }
 
-func writeBackup(
-	ctx context.Context, w io.Writer, dataDir, version string, keys bool, fatal func(error),
-) (err error) {
-	o := host.BackupOptions{Version: version}
-	if keys {
-		if o.Secrets, err = secret.ReadForBackup(dataDir); err != nil {
+func writeBackup(ctx context.Context, w io.Writer, dataDir string, o BackupOptions) (err error) {
+	contents := host.BackupOptions{Version: o.Version}
+	if o.Keys {
+		if contents.Secrets, err = secret.ReadForBackup(dataDir); err != nil {
 			return err
 		}
 	}
-	n, err := Open(ctx, vfs.Default, dataDir, fatal)
+	n, err := Open(ctx, vfs.Default, dataDir, o.Fatal)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, n.Close()) }()
-	o.Records = n.Records
-	_, err = n.Shards.Backup(ctx, w, o)
+	contents.Records = n.Records
+	if !o.WithoutRecords {
+		done, err := n.addDatabase(ctx, &contents, o.DatabaseURL)
+		if err != nil {
+			return err
+		}
+		defer done()
+	}
+	_, err = n.Shards.Backup(ctx, w, contents)
 	return err
 }

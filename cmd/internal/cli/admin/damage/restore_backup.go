@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
+	backups "github.com/thronggrid/throng/cmd/internal/cli/backup"
 	"github.com/thronggrid/throng/cmd/internal/datadir"
 	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/grid"
@@ -20,7 +21,6 @@ import (
 	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/netio/admin/game"
 	"github.com/thronggrid/throng/netio/admin/route"
-	"github.com/thronggrid/throng/shard/host"
 )
 
 // pass reads a backup once, and holds only one batch of players' objects at a time.
@@ -85,16 +85,12 @@ func hasTarget(players []game.SavedPlayer, is func(game.TouchTarget) bool) bool 
 	})
 }
 
-var errNoRecords = errors.New("the backup has no records: use a scheduled one with " +
-	"backup_records, or one from 'throng backup --with-records'")
+var errNoRecords = errors.New("the backup has no records: use one that includes the database")
 
 // checkRecords refuses a backup whose tables are empty because the records were in a database.
 func checkRecords(from *backup.Reader) error {
 	n, err := from.Node()
-	has := func(key string) bool {
-		return slices.ContainsFunc(n.Settings, func(s backup.Setting) bool { return s.Key == key })
-	}
-	if has(host.DatabaseSetting) && !has(host.RecordsSetting) {
+	if backups.OmitsRecords(&n) {
 		return errNoRecords
 	}
 	return err

@@ -90,13 +90,7 @@ function BackupFile({ hasDatabase }: { hasDatabase: boolean }) {
     <Panel title="Backup file" description="A snapshot of the data on all nodes at one moment." actions={action}>
       <Facts
         items={{
-          Contents: hasDatabase
-            ? "Accounts, leaderboards, recent chat, modules and other in-memory data"
-            : "All game data on the nodes",
-          ...(hasDatabase && {
-            "Not included":
-              "The database, which holds profiles, wallets, storage, friends and groups. Back it up right after this file.",
-          }),
+          Contents: hasDatabase ? "All game data, including the database's records" : "All game data",
           "Large or scheduled backups": <Code>throng backup FILE</Code>,
           Restore: <Code>throng restore --data-dir DIR FILE</Code>,
           ...(can("audit.read") && {
