@@ -33,8 +33,9 @@ func Isolate(extra []string) (before []string, err error) {
 	kept := slices.Concat(harmlessVariables(), extra)
 	for _, variable := range before {
 		name, _, _ := strings.Cut(variable, "=")
-		matches := func(k string) bool { return strings.EqualFold(k, name) } // as on Windows
-		if slices.ContainsFunc(kept, matches) || name == "" {                // Windows has entries such as "=C:=C:\"
+		// Windows ignores the case of names, and has entries without one, such as "=C:=C:\".
+		matches := func(k string) bool { return strings.EqualFold(k, name) }
+		if slices.ContainsFunc(kept, matches) || name == "" {
 			continue
 		}
 		if err := os.Unsetenv(name); err != nil {

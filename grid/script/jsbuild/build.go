@@ -108,12 +108,13 @@ type builder struct {
 	Program
 	root string // the module directory's absolute path, without symbolic links
 
-	mu       sync.Mutex                   // guards Inputs and bytes, because esbuild reads files concurrently
-	bytes    int                          // source bytes read so far; limited to SourceBytesMax
-	declared map[string]string            // the file of each constant that is declared without a value
-	sources  map[string]string            // the game's own TypeScript, by path
-	digests  map[string][sha256.Size]byte // of the files that were read, by path
-	sends    bool                         // whether that code can send objects to clients
+	mu       sync.Mutex        // guards Inputs and bytes, because esbuild reads files concurrently
+	bytes    int               // source bytes read so far; limited to SourceBytesMax
+	declared map[string]string // the file of each constant that is declared without a value
+	sources  map[string]string // the game's own TypeScript, by path
+	sends    bool              // whether that code can send objects to clients
+
+	digests map[string][sha256.Size]byte // of the inputs, by path; also guarded by mu
 }
 
 // run calls build with a builder for dir. Since esbuild resolves imports on disk, a directory that
