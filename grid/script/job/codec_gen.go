@@ -208,30 +208,41 @@ func (claimReply) Codec() pack.Codec[claimReply] {
 	}
 }
 
-// appendLeaseID appends r to b as a msgpack array.
-func appendLeaseID(b []byte, r leaseID) []byte {
-	b = pack.AppendArray(b, 2)
-	b = pack.AppendUint(b, r.id)
-	b = pack.AppendInt(b, r.stamp)
+// appendEndCommand appends r to b as a msgpack array.
+func appendEndCommand(b []byte, r endCommand) []byte {
+	n := 2
+	if r.failed {
+		n = 3
+	}
+	b = pack.AppendArray(b, n)
+	b = pack.AppendUint(b, r.leaseID.id)
+	b = pack.AppendInt(b, r.leaseID.stamp)
+	if n > 2 {
+		b = pack.AppendBool(b, r.failed)
+	}
 	return b
 }
 
-// decodeLeaseID decodes one leaseID, skipping any fields that a later version added.
-func decodeLeaseID(in *pack.Cursor) (r leaseID, err error) {
+// decodeEndCommand decodes one endCommand, skipping any fields that a later version added.
+func decodeEndCommand(in *pack.Cursor) (r endCommand, err error) {
 	more := in.Fields(2)
-	r.id = in.Uint()
-	r.stamp = in.Int()
+	r.leaseID.id = in.Uint()
+	r.leaseID.stamp = in.Int()
+	if more >= 1 {
+		more -= 1
+		r.failed = in.Bool()
+	}
 	err = in.End(more)
 	return r, err
 }
 
 // Codec returns the type's encoder and decoders; see pack.CodecOf.
-func (leaseID) Codec() pack.Codec[leaseID] {
-	return pack.Codec[leaseID]{
-		Append: appendLeaseID,
-		Parse: func(b []byte) (r leaseID, err error) {
+func (endCommand) Codec() pack.Codec[endCommand] {
+	return pack.Codec[endCommand]{
+		Append: appendEndCommand,
+		Parse: func(b []byte) (r endCommand, err error) {
 			in := pack.NewCursor(b)
-			return decodeLeaseID(&in)
+			return decodeEndCommand(&in)
 		},
 	}
 }
@@ -348,6 +359,38 @@ func (pieceReply) Codec() pack.Codec[pieceReply] {
 		Parse: func(b []byte) (r pieceReply, err error) {
 			in := pack.NewCursor(b)
 			return decodePieceReply(&in)
+		},
+	}
+}
+
+// appendAddWithReceiptCommand appends r to b as a msgpack array.
+func appendAddWithReceiptCommand(b []byte, r addWithReceiptCommand) []byte {
+	b = pack.AppendArray(b, 4)
+	b = pack.AppendString(b, r.Job.Handler)
+	b = pack.AppendString(b, r.Job.Subject)
+	b = pack.AppendInt(b, r.Job.At)
+	b = pack.AppendUint(b, r.receipt)
+	return b
+}
+
+// decodeAddWithReceiptCommand decodes one addWithReceiptCommand, skipping any fields that a later version added.
+func decodeAddWithReceiptCommand(in *pack.Cursor) (r addWithReceiptCommand, err error) {
+	more := in.Fields(4)
+	r.Job.Handler = string(in.String())
+	r.Job.Subject = string(in.String())
+	r.Job.At = in.Int()
+	r.receipt = in.Uint()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (addWithReceiptCommand) Codec() pack.Codec[addWithReceiptCommand] {
+	return pack.Codec[addWithReceiptCommand]{
+		Append: appendAddWithReceiptCommand,
+		Parse: func(b []byte) (r addWithReceiptCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeAddWithReceiptCommand(&in)
 		},
 	}
 }

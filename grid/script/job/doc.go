@@ -5,7 +5,8 @@
 // happens otherwise.
 //
 //	Plan        lists the wanted jobs; package module sends it with the modules
-//	Add         enqueues a job from a slot's Apply, through the outbox
+//	Add         enqueues a job from a slot's Apply, through the outbox; AddWithReceipt
+//	            also reports its success to the sender
 //	Runner      claims jobs on a node and runs a function for each
 //	Journal     gives the same guarantee to a function whose owner stores the history
 //	WithHistory records a job's calls, and replays them when the job runs again

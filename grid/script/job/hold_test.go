@@ -21,7 +21,7 @@ func TestRewardsWaitForTheOpening(t *testing.T) {
 				break
 			}
 			ran = append(ran, c.subject)
-			_ = s.end(now, leaseID{c.id, c.stamp})
+			_ = s.end(now, endCommand{leaseID: leaseID{c.id, c.stamp}})
 		}
 		if !slices.Equal(ran, want) {
 			t.Fatalf("ran %q, want %q", ran, want)

@@ -19,6 +19,8 @@ const (
 	kindHold  grid.Kind = 0x1388 // holds or releases the reward callbacks
 	kindDue   grid.Kind = 0x1391 // queries whether a job is available to run
 	kindPiece grid.Kind = 0x1392 // reads one chunk of a job's history
+
+	kindAddWithReceipt grid.Kind = 0x1389 // adds a Job whose success is reported to its sender
 )
 
 // lacks is the prefix of the error for an unknown command.
@@ -38,6 +40,8 @@ var Feature = grid.Feature{
 		{Kind: kindEnd, Name: "job.end", Write: true, Idempotent: true, Frees: true},
 		{Kind: kindHold, Name: "job.hold", Write: true, Idempotent: true, Frees: true,
 			Since: holdLevel},
+		{Kind: kindAddWithReceipt, Name: "job.add_with_receipt", Write: true, Idempotent: true,
+			Since: receiptLevel},
 	},
 	State:  grid.StateOf(New, Decode),
 	Things: [2]string{"jobs", "schedules"},

@@ -42,6 +42,8 @@ type waiting struct {
 	whole   int      // number of history chunks up to the end of the last complete entry
 	bytes   int
 	dropped uint64 // count of dropped jobs for the runner to log, because Apply cannot log
+	// receipt is the kind of command that reports the job's success, or 0; see AddWithReceipt.
+	receipt grid.Kind
 }
 
 func (w *waiting) size() int64 { return int64(128 + len(w.Handler) + len(w.Subject) + w.bytes) }
@@ -73,6 +75,8 @@ var commands = grid.Handlers[*Jobs]{
 	kindNote:  grid.Action((*Jobs).note),
 	kindEnd:   grid.Action((*Jobs).end),
 	kindHold:  grid.Action((*Jobs).hold),
+
+	kindAddWithReceipt: grid.Action((*Jobs).enqueueWithReceipt),
 }
 
 var queries = grid.Handlers[*Jobs]{
@@ -119,20 +123,23 @@ func (s *Jobs) enqueue(t *grid.Turn, j Job) error {
 	return err
 }
 
-func (s *Jobs) add(j Job, level uint64) {
+func (s *Jobs) add(j Job, level uint64) { s.admit(&waiting{Job: j}, level) }
+
+// admit queues a new job, unless the queue has no room for it.
+func (s *Jobs) admit(w *waiting, level uint64) {
 	// Drop a turn-based match's TurnDue job if it is a duplicate or the queue is long. The
 	// match will add the job again, whereas other jobs are added only once and need the room.
-	if j.Handler == TurnDue && (s.turns.Contains(j.Subject) || s.byID.Len() >= turnQueueMax) {
+	if w.Handler == TurnDue && (s.turns.Contains(w.Subject) || s.byID.Len() >= turnQueueMax) {
 		return
 	}
 	// Scheduled jobs may exceed the queue's limit. They cannot grow the queue much, because there
 	// are at most SchedulesMax schedules, with one job each.
-	if j.Handler != Scheduled && s.byID.Len() >= waitingLimit(level) {
+	if w.Handler != Scheduled && s.byID.Len() >= waitingLimit(level) {
 		s.dropped++
 		return
 	}
 	s.last++
-	s.put(s.last, &waiting{Job: j})
+	s.put(s.last, w)
 }
 
 func (s *Jobs) put(id uint64, w *waiting) {
@@ -188,10 +195,15 @@ func (s *Jobs) claimed(l leaseID) *waiting {
 	return nil
 }
 
-func (s *Jobs) end(_ *grid.Turn, l leaseID) error {
-	if w := s.claimed(l); w != nil {
-		s.byID.Delete(l.id)
-		s.bytes -= w.size()
+func (s *Jobs) end(t *grid.Turn, c endCommand) error {
+	w := s.claimed(c.leaseID)
+	if w == nil {
+		return nil
+	}
+	s.byID.Delete(c.id)
+	s.bytes -= w.size()
+	if !c.failed {
+		w.sendReceipt(t)
 	}
 	return nil
 }

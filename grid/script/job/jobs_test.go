@@ -66,7 +66,7 @@ func FuzzCommands(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, kind uint16, body []byte) {
 		s := sample(t)
-		_, _ = s.Apply(&grid.Turn{Stamp: 99 * second}, grid.Kind(kind), body, nil)
+		_, _ = s.Apply(&grid.Turn{Stamp: 99 * second, Outbox: new(receipts)}, grid.Kind(kind), body, nil)
 		_, _ = s.Query(grid.Kind(kind), body, nil)
 		gridtest.Recode(t, Decode, s)
 	})

@@ -17,12 +17,16 @@ type claimReply struct {
 	at               int64  `codec:"grouped"`
 }
 
-// leaseID identifies a job and a runner's lease on it. It is the body of kindEnd.
-//
-//codec:generate command
+// leaseID identifies a job and a runner's lease on it.
 type leaseID struct {
 	id    uint64
 	stamp int64 // when the runner claimed the job
+}
+
+//codec:generate command
+type endCommand struct {
+	leaseID `codec:"inline"`
+	failed  bool `codec:"omitempty"` // the function has returned an error
 }
 
 //codec:generate command

@@ -66,7 +66,8 @@ func (r Runner) RunNext(
 	if errors.Is(failed, ErrInterrupted) {
 		return &c.Job, failed
 	}
-	if _, err := c.command(running, kindEnd, appendLeaseID(nil, c.leaseID)); err != nil {
+	end := appendEndCommand(nil, endCommand{c.leaseID, failed != nil})
+	if _, err := c.command(running, kindEnd, end); err != nil {
 		return &c.Job, fmt.Errorf("%w: end it: %w", ErrInterrupted, err)
 	}
 	return &c.Job, failed

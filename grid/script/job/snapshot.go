@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -13,7 +14,7 @@ import (
 //   - [last job id, dropped count, job count, …], ending with each schedule's due time and job
 //     id, and then the start of a hold if there is one;
 //   - for each job, [id, claim stamp, lease end, dropped count, complete chunks, all chunks,
-//     handler, subject, due time], followed by the chunks of its history.
+//     handler, subject, due time, kind of receipt (if any)], followed by the chunks of its history.
 func (s *Jobs) Encode(e *pack.Encoder) {
 	e.End(s.plan.Append(e.Begin()))
 	fields := 3 + 2*len(s.timers)
@@ -30,10 +31,18 @@ func (s *Jobs) Encode(e *pack.Encoder) {
 	}
 	e.End(b)
 	s.byID.Scan(func(id uint64, w *waiting) bool {
-		b := pack.AppendUint(pack.AppendArray(e.Begin(), 6+w.Job.Fields()), id)
+		fields := 6 + w.Job.Fields()
+		if w.receipt != 0 {
+			fields++
+		}
+		b := pack.AppendUint(pack.AppendArray(e.Begin(), fields), id)
 		b = pack.AppendUint(pack.AppendInt(pack.AppendInt(b, w.claim), w.until), w.dropped)
 		b = pack.AppendUint(pack.AppendUint(b, uint64(w.whole)), uint64(len(w.history)))
-		e.End(w.Job.Append(b))
+		b = w.Job.Append(b)
+		if w.receipt != 0 {
+			b = pack.AppendUint(b, uint64(w.receipt))
+		}
+		e.End(b)
 		for _, piece := range w.history {
 			e.End(pack.AppendBytes(e.Begin(), []byte(piece)))
 		}
@@ -75,6 +84,10 @@ func (s *Jobs) decodeJob(d *pack.Decoder) error {
 	id, w := in.Uint(), &waiting{claim: in.Int(), until: in.Int(), dropped: in.Uint()}
 	whole, pieces := in.Uint(), in.Uint()
 	w.Job = Job{string(in.String()), string(in.String()), in.Int()}
+	if more > 0 {
+		w.receipt = grid.Kind(in.Uint())
+		more--
+	}
 	if err := in.End(more); err != nil {
 		return err
 	}
