@@ -52,6 +52,10 @@ var commands = grid.Handlers[*Boards]{
 	kindPlace:         grid.Action((*Boards).place),
 	kindImportBoards:  grid.Action((*Boards).importBoards),
 	kindImportRecords: grid.Action((*Boards).importRecords),
+	KindRelease:       grid.Command((*Boards).releasePeriod),
+	kindReceipt:       (*Boards).receiveReceipt,
+	kindHold:          grid.Action((*Boards).holdStripe),
+	kindReleaseStripe: grid.Action((*Boards).release),
 }
 
 // apply calls the handlers of record writes directly, because they are hot and may be redirected.
@@ -64,7 +68,7 @@ func (b *Boards) apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, 
 	switch kind {
 	case KindSubmit:
 		return b.submit(t, &in, n, out)
-	case KindWrite, KindAttempt, KindJoin, KindAddAttempts:
+	case KindWrite, KindAttempt, KindJoin, KindAddAttempts, KindSubmitRecord, KindSubmitAttempt:
 		return b.writeRecord(t, kind, &in, n, out)
 	case KindRemove, KindWithdraw:
 		return b.remove(t, kind, &in, n, out)
@@ -300,7 +304,7 @@ func (b *Boards) submit(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byt
 		return out, err
 	}
 	x, old := at.board, at.old()
-	score, sub, err := x.result(old, x.sort.key(r.Score), x.sort.key(r.Subscore))
+	score, sub, err := x.operator.result(old, x.sort.key(r.Score), x.sort.key(r.Subscore))
 	if err != nil {
 		return out, err
 	}
@@ -319,7 +323,7 @@ func (b *Boards) submit(t *grid.Turn, in *pack.Cursor, n int, out []byte) ([]byt
 		b.records++
 	case changed:
 		x = b.writable(x)
-		x.now.move(at.place, score, sub, t.Stamp)
+		x.now.move(t, at.place, score, sub)
 	}
 	if by.Username != "" && !x.now.isNamed(at.place, by.Names) {
 		b.extraBytes += b.writable(x).now.setNames(at.place, by.Names)
@@ -336,16 +340,16 @@ func (x *board) counts(r *SubmitRequest, score, sub int64) bool {
 	return x.operator != Best || score == x.sort.key(r.Score) && sub == x.sort.key(r.Subscore)
 }
 
-// result returns a record's new score and subscore after applying the board's operator. The old
+// result returns a record's new score and subscore after applying the operator to a submit. The old
 // record is nil on an owner's first submit. On descending boards, all scores passed and returned
 // are negated, so that lower is always better. Adding and subtracting work the same on negated
 // scores.
-func (x *board) result(old *ranking.Record, score, sub int64) (int64, int64, error) {
+func (o Operator) result(old *ranking.Record, score, sub int64) (int64, int64, error) {
 	var from ranking.Record
 	if old != nil {
 		from = *old
 	}
-	switch x.operator {
+	switch o {
 	case Best:
 		if old != nil && (from.Score < score || from.Score == score && from.Sub < sub) {
 			return from.Score, from.Sub, nil

@@ -48,6 +48,7 @@ type board struct {
 	past    []period // retained past periods, oldest first; never modified in place
 	// entrants is Nakama's count of the players in one tournament round; see InfoReply.Entrants.
 	entrants Period
+	held     holds // the periods whose callbacks have not succeeded
 }
 
 // New returns the state of a slot without boards.
@@ -199,8 +200,26 @@ func (x *board) appendRecord(b []byte, p *period, l *ranking.Line, rank int) []b
 	if p.notes != nil {
 		note = p.note(&l.Owner)
 	}
-	return appendRecord(b, &l.Owner, x.sort.key(l.Score), x.sort.key(l.Sub), l.Stamp, rank, note,
-		l.Detail)
+	score, sub := x.scores(l)
+	return appendRecord(b, &l.Owner, score, sub, shownStamp(l), rank, note, l.Detail)
+}
+
+// shownStamp returns a record's time. One that breaks ties by owner id has it only in its detail.
+func shownStamp(l *ranking.Line) int64 {
+	if l.Detail != nil && l.Detail.HasTimes() && isByOwner(l.Stamp) {
+		return int64(l.Detail.Updated) * second
+	}
+	return l.Stamp
+}
+
+// appendForGateway encodes a stripe's record so that the gateway can reconstruct its sort key. It
+// has the stored scores, and is marked if it is timed or belongs to an entrant without a score.
+func (x *board) appendForGateway(b []byte, p *period, l *ranking.Line, rank int) []byte {
+	if !isTimed(l) && !x.hasNoScore(l) {
+		return x.appendRecord(b, p, l, rank)
+	}
+	b = appendScore(b, 5+markedFields, &l.Owner, x.sort.key(l.Score), x.sort.key(l.Sub), l.Stamp)
+	return appendMarked(pack.AppendUint(b, uint64(rank)), p.note(&l.Owner), l.Detail)
 }
 
 // locate returns an owner's record in this period, along with the record's id.

@@ -316,6 +316,70 @@ func decodeGapHead(in *pack.Cursor) (r gapHead, err error) {
 	return r, err
 }
 
+// appendHoldCommand appends r to b as a msgpack array.
+func appendHoldCommand(b []byte, r holdCommand) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendString(b, r.key)
+	b = pack.AppendInt(b, r.end)
+	b = pack.AppendInt(b, r.at)
+	return b
+}
+
+// decodeHoldCommand decodes one holdCommand, skipping any fields that a later version added.
+func decodeHoldCommand(in *pack.Cursor) (r holdCommand, err error) {
+	more := in.Fields(3)
+	if r.key, err = readStripeKey(in); err != nil {
+		return r, err
+	}
+	r.end = in.Int()
+	r.at = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (holdCommand) Codec() pack.Codec[holdCommand] {
+	return pack.Codec[holdCommand]{
+		Append: appendHoldCommand,
+		Parse: func(b []byte) (r holdCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeHoldCommand(&in)
+		},
+	}
+}
+
+// appendReleaseCommand appends r to b as a msgpack array.
+func appendReleaseCommand(b []byte, r releaseCommand) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendString(b, r.key)
+	b = pack.AppendInt(b, r.end)
+	b = pack.AppendInt(b, r.at)
+	return b
+}
+
+// decodeReleaseCommand decodes one releaseCommand, skipping any fields that a later version added.
+func decodeReleaseCommand(in *pack.Cursor) (r releaseCommand, err error) {
+	more := in.Fields(3)
+	if r.key, err = readBoardName(in); err != nil {
+		return r, err
+	}
+	r.end = in.Int()
+	r.at = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (releaseCommand) Codec() pack.Codec[releaseCommand] {
+	return pack.Codec[releaseCommand]{
+		Append: appendReleaseCommand,
+		Parse: func(b []byte) (r releaseCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeReleaseCommand(&in)
+		},
+	}
+}
+
 // append appends r to b as a msgpack array.
 func (r *ImportedBoard) append(b []byte) []byte {
 	b = pack.AppendArray(b, 9)
@@ -867,6 +931,97 @@ func (r *OwnersRequest) Append(b []byte) []byte {
 		b = pack.AppendInt(b, r.Period)
 	}
 	return b
+}
+
+// Fields returns the number of fields that Append appends.
+func (r *ReleaseRequest) Fields() int {
+	return 2
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *ReleaseRequest) Append(b []byte) []byte {
+	b = pack.AppendString(b, r.Board)
+	b = pack.AppendInt(b, r.Period)
+	return b
+}
+
+// read decodes a request of n fields whose array header has already been read.
+func (r *ReleaseRequest) read(in *pack.Cursor, n int) (err error) {
+	*r = ReleaseRequest{}
+	if err = grid.CheckFields(n, 2); err != nil {
+		return err
+	}
+	if r.Board, err = readBoardName(in); err != nil {
+		return err
+	}
+	r.Period = in.Int()
+	if err = in.Err(); err != nil {
+		return err
+	}
+	return r.validate()
+}
+
+// appendReleaseRequest appends r to b as a msgpack array.
+func appendReleaseRequest(b []byte, r ReleaseRequest) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendString(b, r.Board)
+	b = pack.AppendInt(b, r.Period)
+	return b
+}
+
+// decodeReleaseRequest decodes one ReleaseRequest, skipping any fields that a later version added.
+func decodeReleaseRequest(in *pack.Cursor) (r ReleaseRequest, err error) {
+	more := in.Fields(2)
+	if r.Board, err = readBoardName(in); err != nil {
+		return r, err
+	}
+	r.Period = in.Int()
+	if err = in.End(more); err != nil {
+		return r, err
+	}
+	err = r.validate()
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (ReleaseRequest) Codec() pack.Codec[ReleaseRequest] {
+	return pack.Codec[ReleaseRequest]{
+		Append: appendReleaseRequest,
+		Parse: func(b []byte) (r ReleaseRequest, err error) {
+			in := pack.NewCursor(b)
+			return decodeReleaseRequest(&in)
+		},
+		Read: func(in *pack.Cursor, n int) (r ReleaseRequest, err error) {
+			err = r.read(in, n)
+			return r, err
+		},
+	}
+}
+
+// appendReleaseReply appends r to b as a msgpack array.
+func appendReleaseReply(b []byte, r ReleaseReply) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendBool(b, r.Released)
+	return b
+}
+
+// decodeReleaseReply decodes one ReleaseReply, skipping any fields that a later version added.
+func decodeReleaseReply(in *pack.Cursor) (r ReleaseReply, err error) {
+	more := in.Fields(1)
+	r.Released = in.Bool()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (ReleaseReply) Codec() pack.Codec[ReleaseReply] {
+	return pack.Codec[ReleaseReply]{
+		Append: appendReleaseReply,
+		Parse: func(b []byte) (r ReleaseReply, err error) {
+			in := pack.NewCursor(b)
+			return decodeReleaseReply(&in)
+		},
+	}
 }
 
 // appendRenames appends r to b as a msgpack array.

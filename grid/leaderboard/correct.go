@@ -132,10 +132,11 @@ func (b *Boards) correct(t *grid.Turn, body, out []byte) ([]byte, error) {
 	due := x.due()
 	x = b.writable(x)
 	x.past = slices.Clone(x.past)
-	var old ranking.Record
+	var old OldScore
 	change := func(p *period) {
-		var place ranking.Ordinal
-		if place, old, _ = p.locate(&r.Owner); r.Remove {
+		place, _ := p.set.Find(&r.Owner)
+		old.Score, old.Subscore = x.scores(new(p.set.Line(place)))
+		if r.Remove {
 			b.removeFrom(p, &r.Owner)
 		} else {
 			b.replaceScore(t, x, p, place, &r.Correction)
@@ -155,8 +156,8 @@ func (b *Boards) correct(t *grid.Turn, body, out []byte) ([]byte, error) {
 		b.setTimer(x, due)
 		b.dropEmptyShadow(x)
 	}
-	out = pack.AppendInt(pack.AppendArray(out, 2), x.sort.key(old.Score))
-	return pack.AppendInt(out, x.sort.key(old.Sub)), nil
+	out = pack.AppendInt(pack.AppendArray(out, 2), old.Score)
+	return pack.AppendInt(out, old.Subscore), nil
 }
 
 // canCorrect reports whether the blocks that a correction needs are readable: the record's chunk,
@@ -191,8 +192,10 @@ func (x *board) hasRecord(end int64, owner *grid.ID) (found bool) {
 
 // scoreOf returns the score of a record that exists.
 func (x *board) scoreOf(end int64, owner *grid.ID) OldScore {
-	_, r, _ := x.periodWith(end, owner).locate(owner)
-	return OldScore{x.sort.key(r.Score), x.sort.key(r.Sub)}
+	p := x.periodWith(end, owner)
+	place, _ := p.set.Find(owner)
+	score, sub := x.scores(new(p.set.Line(place)))
+	return OldScore{score, sub}
 }
 
 // periodWith returns a readable period that has the owner's existing record of the given period.
@@ -215,9 +218,9 @@ func (b *Boards) replaceScore(
 ) {
 	old := p.set.At(place)
 	next := old
-	if next.Score = x.sort.key(r.Score); r.Subscore != nil {
-		next.Sub = x.sort.key(*r.Subscore)
-	}
+	_, sub := x.scores(new(p.set.Line(place)))
+	next.Score = x.sort.key(r.Score)
+	next.Sub = x.sort.key(*cmp.Or(r.Subscore, &sub))
 	// The owner's first attempt would discard the score of a record without writes.
 	if d := *cmp.Or(p.set.Detail(place), &ranking.Detail{}); x.rules != nil && d.Writes == 0 {
 		d.Created, next.Stamp = cmp.Or(d.Created, secondsOf(old.Stamp)), x.tie(&r.Owner)

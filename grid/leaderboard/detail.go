@@ -43,17 +43,17 @@ func (p *period) replaceDetail(o ranking.Ordinal, d ranking.Detail) int {
 	return grown
 }
 
-// move changes a record's score, and updates the timestamp that breaks ties. Records written with a
-// WriteRequest keep that timestamp, because they break ties by owner id. The period must not be
-// shared with a snapshot clone.
-func (p *period) move(o ranking.Ordinal, score, sub, stamp int64) {
-	d := p.set.Detail(o)
-	if d == nil || !d.HasTimes() {
-		p.set.Move(o, score, sub, stamp)
-		return
+// move changes a record's score for a submit, and updates the timestamp that breaks ties. The
+// period must not be shared with a snapshot clone.
+func (p *period) move(t *grid.Turn, o ranking.Ordinal, score, sub int64) {
+	tie := t.Stamp
+	if d := p.set.Detail(o); d != nil && d.HasTimes() {
+		p.setDetail(o, *d, t.Stamp)
+		if t.FeatureLevel < submitRecordLevel {
+			tie = p.set.At(o).Stamp // a written record kept breaking ties by owner id
+		}
 	}
-	p.setDetail(o, *d, stamp)
-	p.set.Move(o, score, sub, p.set.At(o).Stamp)
+	p.set.Move(o, score, sub, tie)
 }
 
 // remove deletes a record, and returns how many bytes its optional fields and metadata used. The

@@ -3,7 +3,7 @@
 //
 //	// The backend creates the board. Repeating this is harmless.
 //	_, err := backend.CreateBoard(ctx, leaderboard.CreateRequest{
-//		Board: "weekly", Schedule: "@weekly", Keep: 4 * 7 * 24 * time.Hour,
+//		Board: "weekly", Schedule: "@weekly",
 //	})
 //	if err != nil {
 //		log.Fatal(err)
@@ -45,9 +45,10 @@
 // the rank. Ranks start at 1. Boards and records can have game-defined metadata.
 //
 // A record's ranking.Detail stores the owner's names as of the last write or Rename. A WriteRequest
-// also stores times and a write count there. Its records break ties by owner id, using a synthetic
-// stamp that sorts after all real ones. A board may mix both kinds of record, but once a
-// WriteRequest has written a record, that record always breaks ties by owner id.
+// also stores times and a write count there. With Nakama's semantics, its records break ties by
+// owner id, using a synthetic stamp that sorts after all real ones. SubmitRecord and SubmitAttempt
+// take the same request, but use real stamps. A board may mix both kinds of record: the last write
+// that changed a record decides how it breaks ties.
 //
 // # Request flow
 //
@@ -69,7 +70,8 @@
 // only logical time determines the period of a score. Moderators can still change or remove the
 // records of a finished period (correct.go). Keep can change later (keep.go), and a large
 // board's finished periods are sealed: they leave memory for immutable files (sealed.go). One
-// whose file is damaged becomes a gap until it is repaired (gap.go).
+// whose file is damaged becomes a gap until it is repaired (gap.go). A period does not expire
+// before its callbacks have succeeded (hold.go).
 //
 // # Cursors
 //
@@ -108,7 +110,8 @@
 //
 // A board created with Rules is a tournament, and its periods are called rounds (round.go). It is
 // read like any board, but accepts only the tournament write operations, which enforce the rules
-// (tournament.go). Package tournament lists tournaments.
+// (tournament.go). Entrants without a score rank last (entrants.go). Package tournament lists
+// tournaments.
 //
 // # Imported boards
 //
@@ -131,6 +134,7 @@
 //	I8  A query reveals nothing from a shadow board except the reader's own record.
 //	I9  A tournament round accepts scores only while open, has at most MaxSize records, and
 //	    queues one job when it closes and one when it is reset.
+//	I10 A shadow board has the same holds as its public board.
 //
 // # Concurrency, failure and limits
 //

@@ -100,6 +100,7 @@ func (b *Boards) editRules(t *grid.Turn, r EditRequest) (reply EditReply, _ erro
 			if x.entrants.End == x.now.end {
 				x.entrants.End = end
 			}
+			x.held = x.held.moved(x.now.end, end)
 			x.now.end, x.window = end, x.windowAt(t.Stamp)
 		}
 		b.setTimer(x, due)

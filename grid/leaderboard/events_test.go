@@ -40,7 +40,7 @@ func TestEachResetEmitsOneEvent(t *testing.T) {
 	}
 	const hour = 3600 * second
 	ada := grid.Caller{User: grid.ID{1}, Shadowed: true, Username: "ada"}
-	do(grid.Caller{Server: true}, KindCreate, &CreateRequest{Board: "b", Schedule: "@hourly"})
+	do(grid.Caller{Server: true}, KindCreate, &CreateRequest{Board: "b", Schedule: "@hourly", Keep: KeepMax})
 	for i, first := range []func(){
 		func() {},
 		func() { do(ada, KindSubmit, &SubmitRequest{Board: "b", Score: 1}) },

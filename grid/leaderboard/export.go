@@ -41,6 +41,8 @@ func (x *board) exportPart(p *period, record func(r *ImportedRecord, hidden bool
 				if r.Stamp = lines[i].Stamp; x.rules == nil {
 					r.Writes = 1 // a submit does not count its writes, and a join has none
 				}
+			} else if isTimed(&lines[i]) {
+				r.Stamp = lines[i].Stamp
 			}
 			record(&r, isShadow(x.name))
 		}

@@ -50,7 +50,7 @@ func sample(t testing.TB) (*Boards, int64) {
 		kind grid.Kind
 		r    request
 	}{
-		{KindCreate, &CreateRequest{Board: "cup", Schedule: "@daily", Tournament: &Rules{
+		{KindCreate, &CreateRequest{Board: "cup", Schedule: "@daily", Keep: roundsKept, Tournament: &Rules{
 			Duration: 86_000, End: 1_800_000_000, MaxSize: 2, MaxAttempts: 1, JoinRequired: true, Title: "Cup"}}},
 		{KindJoin, &JoinRequest{Board: "cup", Owner: person(1)}},
 		{KindAddAttempts, &AttemptsRequest{"cup", person(1), 1}},
@@ -116,11 +116,15 @@ func requests() map[grid.Kind]request {
 		KindAttempt:     &WriteRequest{Board: "cup", Owner: person(1), Score: 7},
 		KindAddAttempts: &AttemptsRequest{"cup", person(1), -1},
 		KindWithdraw:    &RemoveRequest{"cup", person(1)},
+		KindRelease:     &ReleaseRequest{"season", 1_700_000_040},
 		KindInfo:        &InfoRequest{"arena"},
 		KindPage: &PageRequest{Board: "arena", Rank: 2, Limit: 1000, Period: 5,
 			Cursor: aCursor},
 		KindAround: &AroundRequest{"rüben", person(3), 3, 0, false},
 		KindOwners: &OwnersRequest{"season", []grid.ID{person(4), person(9)}, 1_700_000_040},
+
+		KindSubmitRecord:  &WriteRequest{Board: "rüben", Owner: person(7), Score: 7, Username: "ann"},
+		KindSubmitAttempt: &WriteRequest{Board: "cup", Owner: person(1), Score: 7},
 	}
 }
 
@@ -169,6 +173,8 @@ func decodeReply(kind grid.Kind, in *pack.Cursor) (err error) {
 		_, err = DecodeSubmitReply(in)
 	case KindJoin:
 		_, err = decodeJoinReply(in)
+	case KindRelease:
+		_, err = decodeReleaseReply(in)
 	case KindRanks:
 		_, err = decodeRanksReply(in)
 	case KindEdit:
@@ -177,7 +183,7 @@ func decodeReply(kind grid.Kind, in *pack.Cursor) (err error) {
 		_, err = decodeAttemptsReply(in)
 	case KindRemove, KindWithdraw:
 		_, err = DecodeRemoveReply(in)
-	case KindWrite, KindAttempt:
+	case KindWrite, KindAttempt, KindSubmitRecord, KindSubmitAttempt:
 		_, err = DecodeWriteReply(in)
 	case KindInfo:
 		_, err = DecodeInfoReply(in)

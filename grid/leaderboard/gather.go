@@ -227,12 +227,12 @@ func (g *gather) tally(places []ranking.Record, each func(stripe, place, before 
 	return nil
 }
 
-// place returns the sort key of a record from a reply.
+// place returns the sort key of a record from a stripe's reply.
 func (s Sort) place(r *Record) ranking.Record {
 	at := ranking.Record{
 		Owner: r.Owner, Score: s.key(r.Score), Sub: s.key(r.Subscore), Stamp: r.Stamp,
 	}
-	if r.Writes > 0 {
+	if r.Writes > 0 && !r.marked {
 		at.Stamp = s.tie(&r.Owner)
 	}
 	return at
@@ -293,11 +293,16 @@ func (g *gather) owners(in pack.Cursor, count int, out []byte) ([]byte, error) {
 	return appendRecords(out, ordered), nil
 }
 
+// appendRecords encodes the records of stripes for the client.
 func appendRecords(b []byte, records []Record) []byte {
 	b = pack.AppendArray(b, len(records))
 	for i := range records {
 		r := &records[i]
-		b = appendRecord(b, &r.Owner, r.Score, r.Subscore, r.Stamp, r.Rank, r.Metadata, r.detail())
+		score, sub := r.Score, r.Subscore
+		if r.marked && r.Writes == 0 { // an entrant without a score
+			score, sub = 0, 0
+		}
+		b = appendRecord(b, &r.Owner, score, sub, r.Stamp, r.Rank, r.Metadata, r.detail())
 	}
 	return b
 }

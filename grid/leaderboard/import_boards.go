@@ -59,25 +59,26 @@ func (b *Boards) importBoard(t *grid.Turn, r *ImportedBoard, deleted bool) {
 	x := &board{gen: b.gen, name: r.Name, settings: r.settings(), entrants: r.Entrants}
 	keep := NakamaKeep(x.schedule, t.Stamp/second)
 	if t.FeatureLevel < keepLevel {
-		keep = DefaultKeep(x.schedule, t.Stamp/second)
+		keep = twoPeriods(x.schedule, t.Stamp/second)
 	}
 	x.keep = int64(keep / time.Second)
 	x.now = period{end: x.endAfter(t.Stamp), set: ranking.New(b.gen)}
 	x.window = x.windowAt(t.Stamp)
 	x.updateCatalog(t, true)
 	if found {
-		x.adoptPeriods(old)
+		x.held = old.held
+		x.adoptPeriods(t, old)
 	}
 	b.add(x)
 	if shadow != nil {
 		s := x.newShadow(b.gen)
-		s.adoptPeriods(shadow)
+		s.adoptPeriods(t, shadow)
 		b.add(s)
 	}
 }
 
 // adoptPeriods gives a new board the records of the board that it replaces.
-func (x *board) adoptPeriods(old *board) {
+func (x *board) adoptPeriods(t *grid.Turn, old *board) {
 	for _, p := range append(slices.Clip(old.past), old.now) {
 		if p.len() == 0 {
 			continue
@@ -100,7 +101,7 @@ func (x *board) adoptPeriods(old *board) {
 		var lines [batch]ranking.Line
 		for from := 0; from < p.set.Len(); from += batch {
 			for i := range p.set.Read(from, lines[:]) {
-				x.importRecord(to, new(old.exportRecord(&p, &lines[i])))
+				x.importRecord(t, to, new(old.exportRecord(&p, &lines[i])))
 			}
 		}
 	}

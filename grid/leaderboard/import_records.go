@@ -88,9 +88,9 @@ func (b *Boards) importRecords(t *grid.Turn, c importBatch) error {
 				}
 				return p != nil
 			})
-			b.applyChanges(s, hidden)
+			b.applyChanges(t, s, hidden)
 		}
-		b.applyChanges(x, changes)
+		b.applyChanges(t, x, changes)
 	}
 	return nil
 }
@@ -153,7 +153,7 @@ func (b *Boards) checkChanges(changes []recordChange, total int) error {
 }
 
 // applyChanges writes and deletes imported records on one board.
-func (b *Boards) applyChanges(x *board, changes []recordChange) {
+func (b *Boards) applyChanges(t *grid.Turn, x *board, changes []recordChange) {
 	x = b.writable(x)
 	due, records, extraBytes := x.due(), x.records(), x.extraBytes()
 	x.past = slices.Clone(x.past)
@@ -164,7 +164,7 @@ func (b *Boards) applyChanges(x *board, changes []recordChange) {
 			p = x.openPeriod(end)
 		}
 		if !r.deleted {
-			x.importRecord(p, &r.ImportedRecord)
+			x.importRecord(t, p, &r.ImportedRecord)
 		} else if o, found := p.set.Find(&r.Owner); found {
 			p.remove(o)
 		}
@@ -178,12 +178,17 @@ func (b *Boards) applyChanges(x *board, changes []recordChange) {
 
 // importRecord stores a record in a period, replacing the owner's existing one. The period must not
 // be shared with a snapshot clone.
-func (x *board) importRecord(p *period, r *ImportedRecord) {
+func (x *board) importRecord(t *grid.Turn, p *period, r *ImportedRecord) {
 	if o, found := p.set.Find(&r.Owner); found {
 		p.remove(o)
 	}
-	o := p.set.Insert(&ranking.Record{Owner: r.Owner, Score: x.sort.key(r.Score),
-		Sub: x.sort.key(r.Subscore), Stamp: x.tie(&r.Owner)})
+	stored := ranking.Record{Owner: r.Owner, Score: x.sort.key(r.Score),
+		Sub: x.sort.key(r.Subscore), Stamp: x.tie(&r.Owner)}
+	hasOnlyJoined := x.rules != nil && r.Writes == 0 && r.Score == 0 && r.Subscore == 0
+	if hasOnlyJoined && t.FeatureLevel >= entrantsLastLevel {
+		stored.Score, stored.Sub = noScore, noScore
+	}
+	o := p.set.Insert(&stored)
 	p.replaceDetail(o, ranking.Detail{Username: r.Username, Created: r.Created,
 		Updated: r.Updated, Writes: uint32(r.Writes), Extra: int32(r.Attempts - x.attempts())})
 	if r.Metadata != "" {
@@ -198,7 +203,8 @@ func (x *board) exportRecord(p *period, l *ranking.Line) ImportedRecord {
 	if !d.HasTimes() {
 		d.Created, d.Updated = secondsOf(l.Stamp), secondsOf(l.Stamp)
 	}
-	return ImportedRecord{Owner: l.Owner, Score: x.sort.key(l.Score), Subscore: x.sort.key(l.Sub),
+	score, sub := x.scores(l)
+	return ImportedRecord{Owner: l.Owner, Score: score, Subscore: sub,
 		Username: d.Username, Metadata: p.note(&l.Owner), Created: max(d.Created, 1),
 		Updated: d.Updated, Writes: int(d.Writes), Attempts: x.attempts() + int(d.Extra)}
 }

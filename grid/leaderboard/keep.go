@@ -21,7 +21,7 @@ const keepForever = int64(KeepForever / time.Second)
 // NakamaKeep returns the Keep of a board that a script or an import creates. Like Nakama, such a
 // board keeps all its periods. The time now is in Unix seconds.
 func NakamaKeep(schedule string, now int64) time.Duration {
-	keep := DefaultKeep(schedule, now)
+	keep := twoPeriods(schedule, now)
 	if keep > 0 {
 		return KeepForever
 	}
@@ -34,7 +34,7 @@ func errKeep(seconds int64) error {
 }
 
 // SetKeep changes how long a board or tournament keeps its past periods. It deletes older ones at
-// once, including those that were imported.
+// once, including those that were imported, unless their callback has not succeeded yet.
 var SetKeep = grid.Operation[*KeepRequest, KeepReply]{Decode: decodeKeepReply,
 	Kind: KindKeep, Name: "board.keep", Write: true, Frees: true, ServerOnly: true,
 	Since: keepLevel, Scope: "boards.manage", Expose: grid.Script | grid.SDK}

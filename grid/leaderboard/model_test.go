@@ -104,7 +104,7 @@ func (w *world) step(t *rapid.T) {
 
 var (
 	schedules = []string{"", "", "* * * * *", "*/20 * * * *", "@hourly", "0 0 * * MON"}
-	keeps     = []time.Duration{0, time.Minute, 2 * time.Hour, KeepMax}
+	keeps     = []time.Duration{time.Second, time.Minute, 2 * time.Hour, KeepMax}
 	texts     = []string{"", "", "", "{}", `{"map":"dünen"}`, strings.Repeat("x", 200), strings.Repeat("x", 257)}
 )
 

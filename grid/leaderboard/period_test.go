@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/gridtest"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // hour is an hour boundary in Unix seconds. minute(n) is the logical time n minutes later.
@@ -167,7 +168,12 @@ func TestPeriodsAreLimited(t *testing.T) {
 
 func TestWhatIsNotKeptIsGone(t *testing.T) {
 	b := New()
-	seasons(t, b, Set, 0)
+	// Older releases sent a Keep of 0, which prepareCreate now replaces.
+	r := CreateRequest{Board: "s", Operator: Set, Schedule: "@hourly"}
+	body := r.Append(pack.AppendArray(nil, r.Fields()))
+	if _, err := b.Apply(&grid.Turn{Stamp: minute(1)}, KindCreate, body, nil); err != nil {
+		t.Fatal(err)
+	}
 	submit(t, b, minute(30), "s", 1, 5)
 	submit(t, b, minute(90), "s", 2, 6)
 	if got := info(t, b, "s"); len(got.Periods) != 0 || got.Records != 1 {

@@ -14,7 +14,8 @@ var _ grid.PrefetchedState = (*Boards)(nil)
 // a batch, it handles only the writes that target the same board as the first write. It implements
 // grid.PrefetchedState.
 func (b *Boards) Prefetch(kind grid.Kind, bodies [][]byte) {
-	if b.records < ranking.PrefetchFrom || kind != KindSubmit && kind != KindWrite {
+	writesScores := kind == KindSubmit || kind == KindWrite || kind == KindSubmitRecord
+	if b.records < ranking.PrefetchFrom || !writesScores {
 		return
 	}
 	for some := range slices.Chunk(bodies, ranking.PrefetchBatch) {
@@ -48,7 +49,7 @@ func (b *Boards) prefetch(bodies [][]byte) {
 	}
 	to := func(i int, from ranking.Record, found bool) (ranking.Record, bool) {
 		at := location{found: found, was: from}
-		score, sub, err := x.result(at.old(), scores[i][0], scores[i][1])
+		score, sub, err := x.operator.result(at.old(), scores[i][0], scores[i][1])
 		return ranking.Record{Owner: owners[i], Score: score, Sub: sub, Stamp: byOwner},
 			err == nil && (!found || score != from.Score || sub != from.Sub)
 	}

@@ -17,11 +17,14 @@ func Ops() []grid.Op {
 		grid.Prepared(SetKeep, prepareKeep),
 		grid.Prepared(SetRanks, prepareRanks),
 		grid.Prepared(Edit, prepareEdit),
+		grid.Prepared(Release, prepareRelease),
 		Submit.PreparedBy(r.prepareSubmit).ScatteredOver(stripes(KindSubmit)),
 		Write.PreparedBy(r.prepareWrite).ScatteredOver(stripes(KindWrite)),
+		SubmitRecord.PreparedBy(r.prepareWrite).ScatteredOver(stripes(KindSubmitRecord)),
 		Remove.PreparedBy(r.prepareRemove).ScatteredOver(stripes(KindRemove)),
 		Join.PreparedBy(r.prepareJoin).ScatteredOver(stripes(KindJoin)),
 		Attempt.PreparedBy(r.prepareWrite).ScatteredOver(stripes(KindAttempt)),
+		SubmitAttempt.PreparedBy(r.prepareWrite).ScatteredOver(stripes(KindSubmitAttempt)),
 		AddAttempts.PreparedBy(r.prepareAttempts).ScatteredOver(stripes(KindAddAttempts)),
 		Withdraw.PreparedBy(r.prepareRemove).ScatteredOver(stripes(KindWithdraw)),
 		Info.PreparedBy(prepareInfo).ScatteredOver(stripes(KindInfo)),
@@ -46,6 +49,9 @@ func prepareCreate(
 	}
 	if err != nil {
 		return nil, out, err
+	}
+	if r.Schedule != "" && r.Keep == 0 {
+		r.Keep = KeepForever
 	}
 	boardLimit := c.Limits.Of(grid.BoardsBound)
 	if boardLimit == 0 {

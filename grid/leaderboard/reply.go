@@ -117,12 +117,14 @@ type Record struct {
 	Rank       int   // starts at 1
 	Metadata   string
 	grid.Names // the owner's names, from the last write that included them
-	// Created is when the record was created, in Unix seconds. Only a WriteRequest sets it.
+	// Created is when the record was created, in Unix seconds. A SubmitRequest does not set it.
 	Created int64
-	Writes  int // how often the record was written; 0 unless a WriteRequest has written it
+	Writes  int // how often it was written; 0 after only a join or a SubmitRequest
 	// ExtraAttempts is the number of attempts granted to the owner beyond the tournament's
 	// limit.
 	ExtraAttempts int
+
+	marked bool `codec:"-"` // only stripes send it; see appendForGateway
 }
 
 // WriteReply is the reply to a WriteRequest. Encoding: [record, end, unranked].
@@ -166,42 +168,47 @@ func decodeRecord(in *pack.Cursor) (r Record, err error) {
 		if more > 0 {
 			r.ExtraAttempts, more = int(int32(in.Int())), more-1
 		}
+		if more > 0 && in.Kind() == pack.KindBool {
+			r.marked = in.Bool()
+			more--
+		}
 	}
 	return r, in.End(more)
 }
 
-const detailFields = 3
+const (
+	detailFields = 3 // names, creation time and write count
+	// markedFields counts all optional fields: metadata, the detail, extra attempts and the mark.
+	markedFields = 1 + detailFields + 2
+)
 
-// appendRecord encodes a Record, omitting empty trailing fields. A record written by a WriteRequest
-// stores a tie-breaker in place of its timestamp, so the update time in d is encoded instead.
+// appendRecord encodes a Record, omitting empty trailing fields.
 func appendRecord(
 	b []byte, owner *grid.ID, score, sub, stamp int64, rank int, note string, d *ranking.Detail,
 ) []byte {
-	b = appendScore(b, 5, owner, score, sub, stamp, note, d)
+	b = appendScore(b, 5+detailFieldsOf(note, d), owner, score, sub, stamp)
 	return appendDetail(pack.AppendUint(b, uint64(rank)), note, d)
 }
 
-// appendScore appends a record's array header, owner, score, subscore and timestamp. The fields
-// argument is the number of required fields. The header also counts the record's optional fields.
-func appendScore(
-	b []byte, fields int, owner *grid.ID, score, sub, stamp int64, note string, d *ranking.Detail,
-) []byte {
-	switch {
-	case d != nil:
-		fields += 1 + detailFields
-		if d.Extra != 0 {
-			fields++
-		}
-		if d.HasTimes() {
-			stamp = int64(d.Updated) * second
-		}
-	case note != "":
-		fields++
-	}
+// appendScore appends a record's array header, owner, score, subscore and timestamp.
+func appendScore(b []byte, fields int, owner *grid.ID, score, sub, stamp int64) []byte {
 	b = pack.AppendBytes(pack.AppendArray(b, fields), owner[:])
 	b = pack.AppendInt(b, score)
 	b = pack.AppendInt(b, sub)
 	return pack.AppendInt(b, stamp)
+}
+
+// detailFieldsOf returns the number of fields that appendDetail writes.
+func detailFieldsOf(note string, d *ranking.Detail) int {
+	switch {
+	case d != nil && d.Extra != 0:
+		return 1 + detailFields + 1
+	case d != nil:
+		return 1 + detailFields
+	case note != "":
+		return 1
+	}
+	return 0
 }
 
 // appendDetail appends a record's optional trailing fields: metadata, username and display name,
@@ -217,6 +224,18 @@ func appendDetail(b []byte, note string, d *ranking.Detail) []byte {
 		}
 	}
 	return b
+}
+
+// appendMarked appends all optional fields of a record, even empty ones, and then true.
+func appendMarked(b []byte, note string, d *ranking.Detail) []byte {
+	if d == nil {
+		d = &ranking.Detail{}
+	}
+	b = appendDetail(b, note, d)
+	if d.Extra == 0 { // appendDetail has left it out
+		b = pack.AppendInt(b, 0)
+	}
+	return pack.AppendBool(b, true)
 }
 
 // appendText appends a string, or a msgpack nil if the string is empty.

@@ -21,12 +21,16 @@ const (
 	KindKeep        grid.Kind = 0x010A
 	KindEdit        grid.Kind = 0x010B
 	KindRanks       grid.Kind = 0x010C
+	KindRelease     grid.Kind = 0x010D
 	KindInfo        grid.Kind = 0x0110
 	KindPage        grid.Kind = 0x0111
 	KindAround      grid.Kind = 0x0112
 	KindOwners      grid.Kind = 0x0113
 	KindList        grid.Kind = 0x0114
 	KindOwned       grid.Kind = 0x0115
+
+	KindSubmitRecord  grid.Kind = 0x010E
+	KindSubmitAttempt grid.Kind = 0x010F
 )
 
 // Internal message kinds, which clients cannot send.
@@ -46,6 +50,10 @@ const (
 	kindAbandon grid.Kind = 0x0189 // command: delete a past period
 	// kindDeleteOwner is DeleteUser as a deferred change. Its body is the user's id.
 	kindDeleteOwner grid.Kind = 0x018A
+
+	kindReceipt       grid.Kind = 0x018B // outbox message: a callback no longer needs its period
+	kindHold          grid.Kind = 0x018C // outbox message: keep a stripe's period for a callback
+	kindReleaseStripe grid.Kind = 0x018D // outbox message: undo kindHold
 
 	kindRename   grid.Kind = 0x0188 // replaces owners' names in their records
 	kindMisnamed grid.Kind = 0x0196 // queries whether a kindRename is needed
@@ -73,7 +81,8 @@ type CreateRequest struct {
 	// If it is empty, the board never resets.
 	Schedule string
 	// Keep is how long a past period remains readable, in whole seconds. At most PeriodsMax periods
-	// are retained. The special value of 3,651 days (KeepForever in Go) retains all periods.
+	// are then retained, besides those whose callback has not succeeded. By default, all periods
+	// are retained.
 	Keep     time.Duration
 	Metadata string // game-defined text, such as JSON
 	// Stripes is the number of slots over which the records are partitioned. Use it for a board
@@ -83,8 +92,8 @@ type CreateRequest struct {
 	// Unranked omits the rank from replies to a WriteRequest, like a Nakama leaderboard with ranks
 	// disabled.
 	Unranked bool
-	// Tournament, if set, makes the board a tournament with one round per period. Keep then
-	// defaults to a week, and the last round is retained until the board is deleted.
+	// Tournament, if set, makes the board a tournament with one round per period. The last round is
+	// retained until the board is deleted.
 	Tournament *Rules
 }
 
@@ -147,15 +156,15 @@ type DeleteRequest struct {
 	Board string `codec:"boardName" audit:"target"`
 }
 
-// SubmitRequest submits a score.
+// SubmitRequest submits a score. Of two equal scores, the earlier ranks first.
 //
 //codec:generate request
 type SubmitRequest struct {
 	Board string `nakama:"leaderboard_id" audit:"target" sdk:"required"`
 	// defaults to the caller; only a backend may name another
 	Owner    grid.ID `codec:"nil"`
-	Score    int64   `sdk:"required,int64"` // any value except math.MinInt64
-	Subscore int64   `sdk:"int64"`          // any value except math.MinInt64
+	Score    int64   `sdk:"required,int64" input:"required"` // any value except math.MinInt64
+	Subscore int64   `sdk:"int64"`                           // any value except math.MinInt64
 	// Metadata is game-defined text, such as JSON. If it is empty, the record keeps its metadata.
 	Metadata string `codec:"omitempty" sdk:"json"`
 }

@@ -75,6 +75,12 @@ func decodeBoard(d *pack.Decoder, gen uint64) (*board, error) {
 		x.created, x.now.pinned, x.entrants = in.Int(), in.Bool(), Period{in.Int(), size(in)}
 		_, more = in.End(unknown), more-1 // the next call of End reports any error
 	}
+	if more >= holdsFields {
+		if err := x.held.read(in); err != nil {
+			return nil, err
+		}
+		more -= holdsFields
+	}
 	if err := in.End(more); err != nil {
 		return nil, err
 	}
@@ -87,10 +93,8 @@ func decodeBoard(d *pack.Decoder, gen uint64) (*board, error) {
 	if err := x.checkStripes(records); err != nil {
 		return nil, err
 	}
-	if !x.isImported() &&
-		(periods > uint64(x.periodsMax()) || !x.hasPeriods() && (x.now.end != 0 || periods > 0)) {
-		return nil, fmt.Errorf("%q: %d periods: at most %d, and none without a schedule",
-			x.name, periods, x.periodsMax())
+	if err := x.checkPeriods(periods); err != nil {
+		return nil, err
 	}
 	if records > BoardRecordsMax {
 		return nil, fmt.Errorf("%q: %w", x.name, ranking.ErrSize)
@@ -106,6 +110,17 @@ func decodeBoard(d *pack.Decoder, gen uint64) (*board, error) {
 		room -= x.past[i].bytes()
 	}
 	return x, x.checkEnds()
+}
+
+// checkPeriods validates a board's number of past periods. The limit excludes held ones.
+func (x *board) checkPeriods(periods uint64) error {
+	tooMany := periods > uint64(x.periodsMax()) && x.held.isEmpty()
+	unexpected := !x.hasPeriods() && (x.now.end != 0 || periods > 0)
+	if !x.isImported() && (tooMany || unexpected) {
+		return fmt.Errorf("%q: %d periods: at most %d, and none without a schedule",
+			x.name, periods, x.periodsMax())
+	}
+	return nil
 }
 
 // decodePeriod reads a past period with its records. It seals the period if that needs more memory
@@ -184,8 +199,16 @@ func (x *board) decodeRow(in *pack.Cursor) (r ranking.Line, note string, err err
 		if more -= detailFields; more > 0 {
 			r.Detail.Extra, more = int32(in.Int()), more-1
 		}
+		timed := false
+		if more > 0 && in.Kind() == pack.KindBool {
+			timed = in.Bool() && isTimed(&r)
+			more--
+		}
 		if r.Detail.HasTimes() {
-			r.Detail.Updated, r.Stamp = secondsOf(r.Stamp), x.tie(&r.Owner)
+			r.Detail.Updated = secondsOf(r.Stamp)
+			if !timed {
+				r.Stamp = x.tie(&r.Owner)
+			}
 		}
 	}
 	if err := in.End(more); err != nil {

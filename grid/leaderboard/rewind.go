@@ -97,6 +97,7 @@ func (b *Boards) reopen(t *grid.Turn, name string) {
 	x, _ := b.byName.Get(name)
 	x = b.writable(x)
 	was, end := x.due(), x.endAfter(t.Stamp)
+	x.held.announced = min(x.held.announced, t.Stamp/second) // the root will queue jobs again
 	if x.window = x.windowAt(t.Stamp); !x.isAhead(t.Stamp) {
 		b.setTimer(x, was)
 		return
@@ -151,6 +152,7 @@ func (x *board) mergeRecord(p *period, owner *grid.ID) {
 	var none ranking.Detail
 	was, d := *cmp.Or(x.now.set.Detail(o), &none), *cmp.Or(p.set.Detail(from), &none)
 	note := p.note(owner)
+	wasTimed, lateTimed := isTimed(new(x.now.set.Line(o))), isTimed(new(p.set.Line(from)))
 	p.remove(from)
 	switch {
 	case x.rules != nil && d.Writes == 0: // the owner has only joined the later round
@@ -161,7 +163,7 @@ func (x *board) mergeRecord(p *period, owner *grid.ID) {
 		if old.Before(&r) {
 			r, note = old, ""
 		}
-		if d.Writes > 0 { // a WriteRequest keeps the best subscore independently of the score
+		if d.Writes > 0 && !lateTimed { // Nakama's rules keep the best subscore independently
 			r.Sub = sub
 		}
 	case x.operator == Incr || x.operator == Decr:
@@ -169,7 +171,10 @@ func (x *board) mergeRecord(p *period, owner *grid.ID) {
 			r.Score, r.Sub = score, sub
 		}
 	}
-	if d = mergeDetails(was, d); d.HasTimes() { // such records break ties by owner id
+	d = mergeDetails(was, d)
+	if (wasTimed || lateTimed) && !isByOwner(r.Stamp) {
+		d.Updated = secondsOf(r.Stamp)
+	} else if d.HasTimes() { // such records break ties by owner id
 		r.Stamp = x.tie(owner)
 	}
 	x.now.set.Move(o, r.Score, r.Sub, r.Stamp)

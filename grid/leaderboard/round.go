@@ -15,8 +15,8 @@ import (
 // reset a final time. The new period then stays empty and never ends, and the last round is
 // retained forever.
 
-// roundsKept is how long a scheduled tournament retains past rounds by default. With no retention,
-// a round's records would be dropped before the round's callbacks could read them.
+// roundsKept is how long a scheduled tournament retains past rounds if its command has no Keep,
+// which only older releases send.
 const roundsKept = 7 * 24 * time.Hour
 
 // opening is the time window in which a tournament's current round accepts scores. It is cached
@@ -96,8 +96,10 @@ func (b *Boards) closeRound(t *grid.Turn, x *board) *board {
 	if !x.window.pending {
 		return x
 	}
-	job.Add(t, job.Job{Handler: job.TournamentEnd, Subject: x.name, At: x.window.closes})
-	x = b.writableHead(x)
+	if t.FeatureLevel >= entrantsLastLevel {
+		x = b.rankEntrantsLast(x)
+	}
+	x = b.writableHead(b.queueCallback(t, x, job.TournamentEnd, x.window.closes))
 	was := x.due()
 	x.window.pending = false
 	b.setTimer(x, was)

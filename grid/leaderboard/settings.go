@@ -62,10 +62,10 @@ type options struct {
 
 func (s *settings) isImported() bool { return s.created != 0 }
 
-// DefaultKeep returns how long a board made in the console retains a finished period: two
-// periods or one week, whichever is longer, up to KeepMax. Reset callbacks need the previous
-// period, and games often show last week's results. The time now is in Unix seconds.
-func DefaultKeep(schedule string, now int64) time.Duration {
+// twoPeriods returns the length of two periods or one week, whichever is longer, up to KeepMax. It
+// returns 0 for an invalid schedule. Below keepLevel, an imported board kept its periods that long.
+// The time now is in Unix seconds.
+func twoPeriods(schedule string, now int64) time.Duration {
 	if cron.Check(schedule) != nil {
 		return 0
 	}

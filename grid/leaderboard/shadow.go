@@ -52,7 +52,7 @@ func (b *Boards) openShadow(x *board, stamp int64) *board {
 
 // newShadow returns an empty hidden board for the records of x's shadow-banned players.
 func (x *board) newShadow(gen uint64) *board {
-	s := &board{gen: gen, name: x.name + shadowSuffix, settings: x.settings}
+	s := &board{gen: gen, name: x.name + shadowSuffix, settings: x.settings, held: x.held}
 	s.metadata, s.stripes = "", 0
 	s.now = period{end: x.now.end, set: ranking.New(gen)}
 	return s

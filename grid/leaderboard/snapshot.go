@@ -12,9 +12,10 @@ import (
 //	board   [name, sort, operator, records, authoritative, schedule, keep, metadata,
 //	        stripes, born, leaving, end, periods, options (if any),
 //	        [opens, closes, pending] (only for a tournament),
-//	        [created, pinned, entrants' round, entrants] (only for an imported board)]
-//	record  [owner, score, subscore, stamp, metadata, names, created, writes, extra attempts];
-//	        empty trailing fields after stamp are omitted
+//	        [created, pinned, entrants' round, entrants] (only for an imported board),
+//	        announced and [end, at, …] (only for a board with holds)]
+//	record  [owner, score, subscore, stamp, metadata, names, created, writes, extra attempts,
+//	        timed]; empty trailing fields after stamp are omitted
 //	period  [end, records, pinned (only if true)]
 //
 // Boards are sorted by name. Each is followed by its current records in rank order, and then by its
@@ -52,6 +53,9 @@ func (x *board) encode(e *pack.Encoder) {
 	if x.rules != nil {
 		fields++
 	}
+	if !x.held.isEmpty() {
+		fields += holdsFields
+	}
 	b := pack.AppendString(pack.AppendArray(e.Begin(), fields), x.name)
 	b = pack.AppendUint(b, uint64(x.sort))
 	b = pack.AppendUint(b, uint64(x.operator))
@@ -74,6 +78,9 @@ func (x *board) encode(e *pack.Encoder) {
 	if x.isImported() {
 		b = pack.AppendBool(pack.AppendInt(pack.AppendArray(b, 4), x.created), x.now.pinned)
 		b = pack.AppendUint(pack.AppendInt(b, x.entrants.End), uint64(x.entrants.Records))
+	}
+	if !x.held.isEmpty() {
+		b = x.held.append(b)
 	}
 	e.End(b)
 	x.encodeRecords(e, &x.now)
@@ -98,6 +105,11 @@ type periodHead struct {
 
 // appendRow encodes a record for a snapshot.
 func (x *board) appendRow(b []byte, r *ranking.Line, note string) []byte {
-	b = appendScore(b, 4, &r.Owner, x.sort.key(r.Score), x.sort.key(r.Sub), r.Stamp, note, r.Detail)
+	score, sub := x.sort.key(r.Score), x.sort.key(r.Sub)
+	if isTimed(r) {
+		b = appendScore(b, 4+markedFields, &r.Owner, score, sub, r.Stamp)
+		return appendMarked(b, note, r.Detail)
+	}
+	b = appendScore(b, 4+detailFieldsOf(note, r.Detail), &r.Owner, score, sub, shownStamp(r))
 	return appendDetail(b, note, r.Detail)
 }

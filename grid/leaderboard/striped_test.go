@@ -17,6 +17,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/gridtest"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/script/job"
 )
 
 // slots simulates many slots and two gateways (edges). Each gateway has its own routing cache.
@@ -30,6 +31,7 @@ type slots struct {
 	before    func() // called before each slot read
 	level     uint64 // the feature level in force
 	users     grid.Users
+	onJob     func(body []byte) // if set, it receives the messages that queue jobs
 }
 
 type message struct {
@@ -58,6 +60,9 @@ func (s *slots) at(slot grid.Slot) *Boards {
 
 // Send queues an outbox message for later delivery. It implements grid.Outbox.
 func (s *slots) Send(to grid.Slot, kind grid.Kind, body []byte) {
+	if kind&0xff00 == job.Feature.Kinds && s.onJob != nil {
+		s.onJob(body)
+	}
 	if kind&0xff00 != Feature.Kinds {
 		return // ignore messages for other features, such as reset jobs
 	}

@@ -89,28 +89,27 @@ func (s *location) detail() (d ranking.Detail) {
 	return d
 }
 
-// attempt checks a score against the tournament's rules, and returns the record's new score and
-// subscore. Every accepted score uses one of the player's attempts.
-func (b *Boards) attempt(s *location, r *WriteRequest, stamp int64) (score, sub int64, err error) {
-	rules, d, old := s.board.rules, s.detail(), s.old()
-	switch err = s.checkTime(stamp, true); {
-	case err != nil:
-	case old == nil && rules.JoinRequired:
-		err = ErrNotJoined
-	case old == nil:
-		err = b.checkCapacity(s, stamp)
+// admit checks a score against the rules of a tournament, if the board is one. It returns the
+// record that the score must be combined with, or nil.
+func (b *Boards) admit(s *location, stamp int64) (old *ranking.Record, _ error) {
+	rules := s.board.rules
+	if rules == nil {
+		return s.old(), nil
+	}
+	if err := s.checkTime(stamp, true); err != nil {
+		return nil, err
+	}
+	switch d := s.detail(); {
+	case !s.found && rules.JoinRequired:
+		return nil, ErrNotJoined
+	case !s.found:
+		return nil, b.checkCapacity(s, stamp)
 	case rules.MaxAttempts > 0 && int(d.Writes) >= rules.MaxAttempts+int(d.Extra):
-		err = ErrNoAttempts
-	case d.Writes == 0:
-		// The owner has joined but not yet played, so the record has a placeholder score of 0.
-		// Ignore that score: on a board where lower is better, it would beat every real score.
-		old = nil
+		return nil, ErrNoAttempts
+	case d.Writes == 0: // the owner has only joined, so the record's score is a placeholder
+		return nil, nil
 	}
-	if err != nil {
-		return 0, 0, err
-	}
-	score, sub, _, err = s.board.count(r, old)
-	return score, sub, err
+	return s.old(), nil
 }
 
 // join enters a player in a tournament's current round. The gateway has converted the JoinRequest
@@ -125,7 +124,12 @@ func (b *Boards) join(t *grid.Turn, at *location, r *WriteRequest, out []byte) (
 			return out, err
 		}
 		x := b.writable(b.begin(t, at))
-		place := x.now.set.Insert(&ranking.Record{Owner: r.Owner, Stamp: t.Stamp})
+		entrant := ranking.Record{Owner: r.Owner, Stamp: t.Stamp}
+		if t.FeatureLevel >= entrantsLastLevel {
+			x.rankFirstEntrantsLast()
+			entrant.Score, entrant.Sub = noScore, noScore
+		}
+		place := x.now.set.Insert(&entrant)
 		b.records++
 		x.countEntrant(1)
 		if r.Username != "" {

@@ -13,8 +13,8 @@ var (
 	Join = grid.Operation[*JoinRequest, JoinReply]{
 		Kind: KindJoin, Name: "tournament.join", Write: true, Since: 2,
 		Decode: decodeJoinReply}
-	// Attempt writes a score to a tournament. Each accepted write uses one attempt, even if the
-	// score does not improve.
+	// Attempt writes a score to a tournament with Nakama's semantics. Each accepted write uses one
+	// attempt, even if the score does not improve.
 	Attempt = grid.Operation[*WriteRequest, WriteReply]{
 		Kind: KindAttempt, Name: "tournament.write", Write: true, Since: 2,
 		Decode: DecodeWriteReply}
@@ -31,7 +31,8 @@ var (
 )
 
 // JoinRequest joins a tournament's current round, or its first round if it has not started. It
-// creates a record without a score. It has no effect unless the tournament requires joining.
+// creates a record without a score, which ranks last. It has no effect unless the tournament
+// requires joining.
 //
 //codec:generate request
 type JoinRequest struct {

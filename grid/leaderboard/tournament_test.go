@@ -207,7 +207,8 @@ func TestTournamentModel(t *testing.T) {
 		c := &contest{T: t, b: New(), stamp: noon * second, played: map[int64]bool{}, rules: Rules{
 			Start: noon + dice.Int64N(2)*60 + dice.Int64N(30), End: noon + 250 + dice.Int64N(60), Duration: 40,
 			MaxSize: dice.IntN(2) * 3, MaxAttempts: dice.IntN(3), JoinRequired: dice.IntN(2) == 0}}
-		create := &CreateRequest{Board: "cup", Sort: Ascending, Schedule: "* * * * *", Tournament: &c.rules}
+		create := &CreateRequest{Board: "cup", Sort: Ascending, Schedule: "* * * * *", Keep: roundsKept,
+			Tournament: &c.rules}
 		c.send(server, KindCreate, create, nil)
 		for c.stamp < (c.rules.End+20)*second {
 			clone, was := c.b.Clone(), gridtest.Encode(c.b)

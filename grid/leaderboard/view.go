@@ -136,6 +136,9 @@ func (s *periodView) append(x *board, out []byte, l *ranking.Line, position int)
 	} else if s.sealed != nil {
 		p = s.part.period
 	}
+	if x.isStriped() {
+		return x.appendForGateway(out, p, l, position+1)
+	}
 	return x.appendRecord(out, p, l, position+1)
 }
 

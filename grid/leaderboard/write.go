@@ -9,8 +9,8 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// writeRecord executes a score write, a tournament join or a grant of extra attempts. All of these
-// are encoded as a WriteRequest.
+// writeRecord executes a score write or submit, a tournament join or a grant of extra attempts. All
+// of these are encoded as a WriteRequest.
 func (b *Boards) writeRecord(
 	t *grid.Turn, kind grid.Kind, in *pack.Cursor, n int, out []byte,
 ) ([]byte, error) {
@@ -31,7 +31,8 @@ func (b *Boards) writeRecord(
 	if r.Username != "" {
 		by.Names = r.Names
 	}
-	by.tournament, by.joins = kind != KindWrite, kind == KindJoin
+	by.tournament = kind != KindWrite && kind != KindSubmitRecord
+	by.joins = kind == KindJoin
 	at, err := b.find(t, r.Board, &r.Owner, &by)
 	if err == errRedirect {
 		moved := r // pass a copy, so that r does not escape to the heap
@@ -48,6 +49,8 @@ func (b *Boards) writeRecord(
 		return b.join(t, &at, &r, out)
 	case KindAddAttempts:
 		return b.addAttempts(t, &at, &r, out)
+	case KindSubmitRecord, KindSubmitAttempt:
+		return b.submitRecord(t, &at, &r, out)
 	}
 	return b.writeScore(t, &at, &r, out)
 }
@@ -56,22 +59,29 @@ func (b *Boards) writeRecord(
 func (b *Boards) writeScore(
 	t *grid.Turn, at *location, r *WriteRequest, out []byte,
 ) ([]byte, error) {
-	var score, sub int64
-	counts, err := true, error(nil)
-	if at.board.rules != nil {
-		score, sub, err = b.attempt(at, r, t.Stamp)
-	} else {
-		score, sub, counts, err = at.board.count(r, at.old())
-	}
+	old, err := b.admit(at, t.Stamp)
 	if err != nil {
 		return out, err
 	}
+	score, sub, counts, err := at.board.count(r, old)
+	if err != nil {
+		return out, err
+	}
+	counts = counts || at.board.rules != nil // every accepted score uses an attempt
 	x := b.begin(t, at)
 	if counts {
 		x = b.writable(x)
-		b.store(x, at, r, score, sub, t.Stamp)
+		b.store(x, at, r, score, sub, x.tie(&r.Owner), t.Stamp)
 	}
 	x.emitScore(t, &r.Owner, score, sub, counts)
+	return b.appendWritten(t, x, at, out), nil
+}
+
+// appendWritten appends the WriteReply for a record of x. A tournament must be writable.
+func (b *Boards) appendWritten(t *grid.Turn, x *board, at *location, out []byte) []byte {
+	if x.rules != nil && t.FeatureLevel >= entrantsLastLevel {
+		x.rankFirstEntrantsLast() // before the rank is computed
+	}
 	rank, fields := 0, 2
 	switch {
 	case x.unranked:
@@ -85,13 +95,13 @@ func (b *Boards) writeScore(
 	if x.unranked {
 		out = pack.AppendBool(out, true)
 	}
-	return out, nil
+	return out
 }
 
 // store inserts or updates a record with its optional fields and metadata. On a descending board,
-// the score and subscore must already be negated.
-func (b *Boards) store(x *board, at *location, r *WriteRequest, score, sub, stamp int64) {
-	set, tie := x.now.set, x.tie(&r.Owner)
+// the score and subscore must already be negated. The timestamp tie orders equal scores.
+func (b *Boards) store(x *board, at *location, r *WriteRequest, score, sub, tie, stamp int64) {
+	set := x.now.set
 	d := ranking.Detail{Created: secondsOf(stamp)}
 	if !at.found {
 		at.place = set.Insert(&ranking.Record{Owner: r.Owner, Score: score, Sub: sub, Stamp: tie})
@@ -125,16 +135,21 @@ func (b *Boards) store(x *board, at *location, r *WriteRequest, score, sub, stam
 	}
 }
 
+// operatorOf returns the operator that applies to a write.
+func (x *board) operatorOf(r *WriteRequest) Operator {
+	if r.Override {
+		return r.Operator
+	}
+	return x.operator
+}
+
 // count applies a write's operator to the old record, which may be nil. It returns the new score
 // and subscore as sort keys, and whether the record must be updated. A write that changes nothing
 // normally needs no update. The exception is a non-zero decrement of a score that is already 0.
 func (x *board) count(
 	r *WriteRequest, old *ranking.Record,
 ) (score, sub int64, counts bool, err error) {
-	op := x.operator
-	if r.Override {
-		op = r.Operator
-	}
+	op := x.operatorOf(r)
 	if old == nil {
 		if op != Decr { // Decr leaves a new record's score at 0
 			score, sub = r.Score, r.Subscore
@@ -178,6 +193,13 @@ func (o Operator) count(s Sort, old, by int64) (now int64, ok bool) {
 // therefore store a fake timestamp derived from that id. It is later than any real time, so they
 // lose ties against records from a SubmitRequest.
 const byOwner = 1 << 62
+
+// isByOwner reports whether a record's timestamp is such a fake one.
+func isByOwner(stamp int64) bool { return stamp >= ranking.HighOwnersFirst }
+
+// isTimed reports whether a record counts its writes, as one from a WriteRequest does, but breaks
+// ties by time. Its Detail.Updated is then the second of its timestamp.
+func isTimed(l *ranking.Line) bool { return hasWrites(l.Detail) && !isByOwner(l.Stamp) }
 
 // tie returns the timestamp that makes a record break ties by owner id. Sort.tie reverses the order
 // of only the id's first 62 bits. That is enough for random ids, but imported ranks must be exact

@@ -23,8 +23,8 @@ type WriteRequest struct {
 	Board string `nakama:"leaderboard_id,tournament_id" audit:"target" sdk:"required"`
 	// defaults to the caller; only a backend may name another
 	Owner    grid.ID `codec:"nil"`
-	Score    int64   `sdk:"required,int64"` // any value except math.MinInt64
-	Subscore int64   `sdk:"int64"`          // any value except math.MinInt64
+	Score    int64   `sdk:"required,int64" input:"required"` // any value except math.MinInt64
+	Subscore int64   `sdk:"int64"`                           // any value except math.MinInt64
 	// Metadata is game-defined text, such as JSON. If it is empty, the record keeps its metadata.
 	Metadata string `codec:"nil" sdk:"json"`
 	// If this is set, the write uses the given Operator instead of the board's.

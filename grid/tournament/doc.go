@@ -17,7 +17,7 @@
 //	}
 //	for _, t := range page.Tournaments {
 //		if score := (leaderboard.WriteRequest{Board: t.Board, Score: 42}); t.CanEnter() {
-//			fmt.Println(player.WriteTournament(ctx, score))
+//			fmt.Println(player.SubmitTournament(ctx, score))
 //		}
 //	}
 //

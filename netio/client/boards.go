@@ -58,6 +58,14 @@ func (c *Client) Submit(
 	return finish(ctx, c, k, leaderboard.Submit.Decode)
 }
 
+// SubmitRecord is like Submit, but returns the record with its rank, and can set the owner's names.
+// It requires the server key.
+func (c *Client) SubmitRecord(
+	ctx context.Context, r leaderboard.WriteRequest,
+) (leaderboard.WriteReply, error) {
+	return do(ctx, c, &leaderboard.SubmitRecord, &r)
+}
+
 // WriteScore writes a score with Nakama's semantics and returns the record. See
 // leaderboard.WriteRequest.
 func (c *Client) WriteScore(

@@ -185,7 +185,7 @@ func Example_tournament() {
 	}
 	for _, t := range page.Tournaments {
 		if score := (leaderboard.WriteRequest{Board: t.Board, Score: 42}); t.CanEnter() {
-			fmt.Println(player.WriteTournament(ctx, score))
+			fmt.Println(player.SubmitTournament(ctx, score))
 		}
 	}
 }

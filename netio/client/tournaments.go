@@ -29,7 +29,14 @@ func (c *Client) JoinTournament(
 	return do(ctx, c, &leaderboard.Join, &r)
 }
 
-// WriteTournament writes a score to a tournament, and returns the record.
+// SubmitTournament submits a score to a tournament by the rules of Submit, and returns the record.
+func (c *Client) SubmitTournament(
+	ctx context.Context, r leaderboard.WriteRequest,
+) (leaderboard.WriteReply, error) {
+	return do(ctx, c, &leaderboard.SubmitAttempt, &r)
+}
+
+// WriteTournament writes a score to a tournament with Nakama's semantics, and returns the record.
 func (c *Client) WriteTournament(
 	ctx context.Context, r leaderboard.WriteRequest,
 ) (leaderboard.WriteReply, error) {

@@ -52,6 +52,7 @@ func TestSubject(t *testing.T) {
 	gone := leaderboard.DeleteRequest{Board: "b"}
 	keep := leaderboard.KeepRequest{Board: "b", Seconds: 1}
 	edit, ranks := leaderboard.EditRequest{Board: "b"}, leaderboard.RanksRequest{Board: "b"}
+	release := leaderboard.ReleaseRequest{Board: "b", Period: 1}
 	end := session.EndRequest{Session: 9}
 	join := session.JoinRequest{User: caller.User, Key: string(grid.AppendKey(nil, grid.StreamRoom, "lobby"))}
 	leave := session.LeaveRequest{User: join.User, Key: join.Key}
@@ -76,6 +77,10 @@ func TestSubject(t *testing.T) {
 		chat.KindSend:               {2, []func([]byte) []byte{room, text}, longName},
 		chat.KindUpdate:             {3, []func([]byte) []byte{room, number, text}, longName},
 		chat.KindRemove:             {2, []func([]byte) []byte{room, number}, longName},
+
+		leaderboard.KindRelease:       {release.Fields(), []func([]byte) []byte{release.Append}, "b"},
+		leaderboard.KindSubmitRecord:  {write.Fields(), []func([]byte) []byte{write.Append}, "b"},
+		leaderboard.KindSubmitAttempt: {write.Fields(), []func([]byte) []byte{write.Append}, "b"},
 	}
 	maps.Copy(requests, partySubjects())
 	for _, op := range Ops(new(grid.Services)) {

@@ -41,7 +41,8 @@ func playJobs(g *game) {
 	plan := &job.Plan{Handlers: []string{job.BoardReset},
 		Schedules: []job.Schedule{{Name: "hourly", Cron: "0 * * * *"}}}
 	g.step("publish").ok(module.Client{Calls: g.calls}.Publish(g.ctx, 0, []byte("modules"), plan))
-	do(g, g.server, leaderboard.Create, &leaderboard.CreateRequest{Board: "hourly", Schedule: "0 * * * *"})
+	do(g, g.server, leaderboard.Create, &leaderboard.CreateRequest{Board: "hourly", Schedule: "0 * * * *",
+		Keep: time.Minute})
 	do(g, g.ann, leaderboard.Submit, &leaderboard.SubmitRequest{Board: "hourly", Score: 1})
 	g.pass(time.Hour)
 

@@ -103,6 +103,8 @@ func boardViews() []view {
 		{kind: leaderboard.KindJoin, name: "JoinTournament"},
 		{kind: leaderboard.KindAttempt, name: "WriteTournamentRecord", reply: recordReply,
 			irregular: write},
+		{kind: leaderboard.KindSubmitAttempt, name: "WriteTournamentRecord", reply: recordReply,
+			irregular: write},
 		{kind: leaderboard.KindWithdraw, name: "DeleteTournamentRecord"},
 		{kind: tournament.KindList, name: "ListTournaments", reply: tournamentsReply,
 			irregular: byName{"EndsBy": at("end_time", asEnd)}},

@@ -47,7 +47,7 @@ type BoardSettings struct {
 	Operator      string `json:"operator,omitempty" audit:"detail"`
 	Authoritative bool   `json:"authoritative,omitempty" audit:"detail"`
 	Schedule      string `json:"schedule,omitempty" audit:"detail"`
-	// KeepSeconds is how long past periods are retained. It defaults to leaderboard.DefaultKeep.
+	// KeepSeconds is how long past periods are retained. By default, all are retained.
 	KeepSeconds *int             `json:"keep_seconds,omitempty"`
 	Stripes     int              `json:"stripes,omitempty"`
 	Metadata    string           `json:"metadata,omitempty"` // omitted from lists
@@ -209,8 +209,9 @@ func createBoard(c *route.Call, q *BoardSettings) (done route.Empty, err error) 
 			return done, invalid("keep_seconds must be from 0 to %d", most)
 		}
 		r.Keep = time.Duration(*keep) * time.Second
-	} else if q.Schedule != "" {
-		r.Keep = leaderboard.DefaultKeep(q.Schedule, now.Unix())
+		if *keep == 0 && q.Schedule != "" {
+			r.Keep = time.Second // the shortest time, because 0 would keep all periods
+		}
 	}
 	if t := q.Tournament; t != nil {
 		if !t.End.IsZero() && (!t.End.After(t.Start) || !t.End.After(now)) {

@@ -11,7 +11,7 @@ import (
 )
 
 // cup is a tournament whose size and attempt limits are low enough for the players to hit them.
-var cup = leaderboard.CreateRequest{Board: "cup", Schedule: "* * * * *",
+var cup = leaderboard.CreateRequest{Board: "cup", Schedule: "* * * * *", Keep: leaderboard.KeepMax,
 	Tournament: &leaderboard.Rules{Duration: 50, MaxSize: 2, MaxAttempts: 1, JoinRequired: true}}
 
 // enterCup performs a random tournament operation. Many are rejected.

@@ -16,6 +16,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/chat"
 	"github.com/thronggrid/throng/grid/core/audit"
+	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/netio/admin/game"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
@@ -70,7 +71,7 @@ func (f fixture) boards(t *testing.T) {
 	admintest.Must(t, f.Token, game.CreateBoard, &q)
 	admintest.Expect(t, 409, f.Token, game.CreateBoard, &q)
 	listed := admintest.Must(t, f.staff, game.ListBoards, &game.BoardsRequest{Prefix: "../"})
-	expect(t, *listed.Boards[0].KeepSeconds, 7*86400)
+	expect(t, *listed.Boards[0].KeepSeconds, int(leaderboard.KeepForever.Seconds()))
 	admintest.Must(t, f.Token, game.DeleteBoard, &q.BoardRequest)
 	admintest.Expect(t, 404, f.Token, game.DeleteBoard, &q.BoardRequest)
 }

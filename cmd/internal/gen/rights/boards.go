@@ -25,6 +25,11 @@ func boards() []rule {
 			return &leaderboard.KeepRequest{Board: s.official(), Seconds: 3600}
 		}),
 	}, {
+		what: "let a period with a failed callback expire", may: backend, idle: true,
+		ask: ask(leaderboard.Release, func(s *fixture) *leaderboard.ReleaseRequest {
+			return &leaderboard.ReleaseRequest{Board: s.official(), Period: 1}
+		}),
+	}, {
 		what: "enable or disable a board's ranks", may: backend,
 		ask: ask(leaderboard.SetRanks, func(s *fixture) *leaderboard.RanksRequest {
 			return &leaderboard.RanksRequest{Board: s.official()}
@@ -92,6 +97,12 @@ func scores() []rule {
 		what: "write a score with Nakama's semantics", may: own | backend,
 		ask: write(board, ""), sdk: "WriteScore",
 		http: `POST /v2/leaderboard/{board} {"score": "9"}`,
+	}, {
+		what: "submit a score and get its record", may: backend,
+		ask: ask(leaderboard.SubmitRecord, func(s *fixture) *leaderboard.WriteRequest {
+			return &leaderboard.WriteRequest{Board: s.board(), Owner: s.user, Score: 9}
+		}),
+		sdk: "SubmitRecord",
 	}, {
 		what: "choose the name on a record", may: backend,
 		ask: write(board, "Eve"), sdk: "WriteScore",

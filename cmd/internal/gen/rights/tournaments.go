@@ -64,6 +64,12 @@ func tournaments() []rule {
 		}),
 		sdk: "JoinTournament", http: "POST /v2/tournament/{name}-cup/join", idle: true,
 	}, {
+		what: "submit a score to a tournament", may: own | backend,
+		ask: ask(leaderboard.SubmitAttempt, func(s *fixture) *leaderboard.WriteRequest {
+			return &leaderboard.WriteRequest{Board: s.cup(), Owner: s.user, Score: 9}
+		}),
+		sdk: "SubmitTournament",
+	}, {
 		what: "write a score to a tournament", may: own | backend,
 		ask: ask(leaderboard.Attempt, func(s *fixture) *leaderboard.WriteRequest {
 			return &leaderboard.WriteRequest{Board: s.cup(), Owner: s.user, Score: 9}

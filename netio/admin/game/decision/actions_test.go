@@ -24,7 +24,7 @@ var notDecisions = strings.Fields(`
 	player.ban player.link player.logout player.move_login player.mute player.remove_messages
 	player.shadow player.unban player.unlink player.unshadow player.update
 	board.create board.keep board.ranks import.resets period.abandon period.restore retention.set
-	tournament.add_attempts tournament.create tournament.edit tournament.join
+	board.release tournament.add_attempts tournament.create tournament.edit tournament.join
 	JoinTournament ReadStorageObjects
 
 	explorer.call score.restore storage.restore`)

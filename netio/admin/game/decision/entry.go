@@ -52,6 +52,9 @@ var actions = map[string]action{
 	"tournament.remove": {namedScore, Removed},
 	"board.delete":      {wholeBoard, Removed},
 
+	"board.submit_record": {namedScore, Changed},
+	"tournament.submit":   {namedScore, Changed},
+
 	"WriteStorageObjects":     {someObjects, Possible},
 	"DeleteStorageObjects":    {someObjects, Possible},
 	"WriteLeaderboardRecord":  {someScores, Possible},

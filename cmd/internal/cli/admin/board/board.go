@@ -18,10 +18,11 @@ const help = `Manage leaderboards on a running server. You can connect to any no
 // New returns the board command group.
 func New() *cobra.Command {
 	group := cli.Group("board", "Create, list, show and delete leaderboards", help)
-	group.Example = `  throng admin board create weekly --schedule @weekly --keep 28d
+	group.Example = `  throng admin board create weekly --schedule @weekly
   throng admin board list
   throng admin board show weekly`
-	group.AddCommand(newCreate(), newList(), newShow(), newKeep(), newRanks(), newDelete())
+	group.AddCommand(newCreate(), newList(), newShow(), newKeep(), newRelease(), newRanks(),
+		newDelete())
 	return group
 }
 

@@ -69,6 +69,10 @@ func TestCreate(t *testing.T) {
 	o.says(0, `{"board":"weekly laps","created":false}`, append(weekly, "-o", "json")...)
 	o.says(1, `it has --schedule "0 0 * * MON", but you asked for "@daily"`,
 		append(weekly, "--schedule", "@daily")...)
+	o.says(0, "is created", "create", "daily", "--schedule", "@daily")
+	o.says(0, "all periods", "show", "daily")
+	o.says(0, `"released":false`, "release", "daily", "2027-03-01T00:00:00Z", "--yes", "-o", "json")
+	o.says(2, "not Unix seconds", "release", "daily", "monday", "--yes")
 	said, code := o.run("", "show", "weekly laps", "-o", "json")
 	var got map[string]any
 	if err := json.Unmarshal([]byte(said), &got); err != nil || code != 0 {

@@ -23,9 +23,8 @@ differences and changes nothing.
 
 A schedule is a five-field cron expression in UTC (minute, hour, day of month,
 month, day of week), or one of @hourly, @daily, @weekly, @monthly and @yearly.
-Each reset starts a new, empty period. Past periods stay readable for the
-duration given by --keep. Without it, a reset deletes the period's records, even
-before a reset callback can read them.`
+Each reset starts a new, empty period. Past periods stay readable, unless --keep
+limits their time.`
 
 // creation holds the flags of "board create".
 type creation struct {
@@ -40,7 +39,7 @@ func newCreate() *cobra.Command {
 		Use: "create NAME", Short: "Create a leaderboard", Long: createHelp,
 		Example: `  throng admin board create best
   throng admin board create "fastest laps" --sort ascending
-  throng admin board create weekly --operator incr --schedule '0 0 * * MON' --keep 28d`,
+  throng admin board create weekly --operator incr --schedule '0 0 * * MON'`,
 	}
 	c.setUp(cmd, c.run)
 	flags := cmd.Flags()
@@ -51,7 +50,7 @@ func newCreate() *cobra.Command {
 	flags.BoolVar(&c.Authoritative, "authoritative", false,
 		"allow only your backend to submit and remove scores")
 	flags.StringVar(&c.Schedule, "schedule", "", "cron `schedule` for resets (default never)")
-	flags.StringVar(&c.keep, "keep", "0s",
+	flags.StringVar(&c.keep, "keep", "all",
 		"`duration` for which past periods stay readable, such as 28d or 12h")
 	flags.StringVar(&c.Metadata, "metadata", "",
 		"custom `text` to store with the board, such as JSON")
@@ -70,10 +69,15 @@ func (c *creation) read() (err error) {
 	if c.Operator, err = leaderboard.ParseOperator(c.operator); err != nil {
 		return exit.Usagef("--operator %q: want best, set, incr or decr", c.operator)
 	}
+	if c.keep == "all" {
+		return nil
+	}
 	c.Keep, err = config.ParseDuration(c.keep)
 	if err != nil || c.Keep%time.Second != 0 {
-		return exit.Usagef("--keep %q: want a duration in whole seconds, such as 28d or 12h",
-			c.keep)
+		return exit.Usagef("--keep %q: want all, or whole seconds such as 28d or 12h", c.keep)
+	}
+	if c.Keep == 0 && c.Schedule != "" {
+		c.Keep = time.Second // the shortest time, because 0 would keep all periods
 	}
 	return nil
 }
@@ -119,7 +123,6 @@ func (c *creation) differs(cmd *cobra.Command, refused error) error {
 		{"operator", is.Operator, c.Operator},
 		{"authoritative", is.Authoritative, c.Authoritative},
 		{"schedule", is.Schedule, c.Schedule},
-		{"keep", days(is.Keep), days(c.Keep)},
 		{"metadata", is.Metadata, c.Metadata},
 		{"stripes", is.Stripes, max(1, c.Stripes)},
 		{"unranked", is.Unranked, c.Unranked},

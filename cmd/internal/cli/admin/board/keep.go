@@ -16,7 +16,8 @@ import (
 const keepHelp = `Change how long a leaderboard or tournament keeps its past periods.
 
 The duration is "all", or a time such as 28d or 12h. A time deletes older periods at once,
-including imported ones, and keeps at most 100. The command asks for confirmation first.`
+including imported ones, and keeps at most 100. A period whose callback has not succeeded
+stays. The command asks for confirmation first.`
 
 func newKeep() *cobra.Command {
 	var o command

@@ -14,7 +14,7 @@ const ranking = {
   sort: field.select("Order", options(sorts), { half }),
   operator: field.select("New scores", options(operators), { half }),
   schedule: field.text("Reset schedule (cron, UTC)", { half, placeholder: "Never, or for example 0 0 * * 1" }),
-  days: count("Days to keep past periods", "Two periods, at least 7 days", 3650),
+  days: count("Days to keep past periods", "All", 3650),
 };
 const authoritative = field.checkbox("Only server code can write scores", { half });
 const metadata = field.text("Metadata (JSON)", { half, placeholder: "{}", check: jsonError });

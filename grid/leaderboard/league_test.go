@@ -1,0 +1,166 @@
+package leaderboard
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/gridtest"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// lastRelease is the feature level of a cluster whose upgrade is not finalised.
+const lastRelease = holdLevel - 1
+
+func playerNumber(n int) grid.Caller {
+	return grid.Caller{User: person(n), Username: fmt.Sprint("p", n)}
+}
+
+// expect checks a period's records in rank order, each as "username score/subscore".
+func (s *league) expect(end int64, want ...string) {
+	s.Helper()
+	var got []string
+	for _, r := range s.page(end) {
+		got = append(got, fmt.Sprintf("%s %d/%d", r.Username, r.Score, r.Subscore))
+	}
+	same(s, "records", got, want, nil, fault.OK)
+}
+
+func TestPeriodsAreKeptByDefault(t *testing.T) {
+	for _, rules := range []*Rules{nil, {Duration: 60}} {
+		s := newLeague(t, lastRelease, CreateRequest{Tournament: rules})
+		kind := KindWrite
+		if rules != nil {
+			kind = KindAttempt
+		}
+		s.send(playerNumber(1), kind, &WriteRequest{Board: "b", Score: 5})
+		s.pass(400 * 86_400)
+		s.expect(noon+60, "p1 5/0")
+	}
+}
+
+// Earlier releases stored boards that keep no period at all.
+func TestBoardWithoutKeepWaitsForItsCallback(t *testing.T) {
+	s := newLeague(t, lastRelease, CreateRequest{})
+	s.send(server, KindDelete, &DeleteRequest{"b"})
+	home := grid.SlotOf("b")
+	body := s.create.Append(pack.AppendArray(nil, s.create.Fields()))
+	if _, err := s.at(home).Apply(s.turn(home, s.stamp), KindCreate, body, nil); err != nil {
+		t.Fatal(err)
+	}
+	s.send(playerNumber(1), KindSubmit, &SubmitRequest{Board: "b", Score: 5})
+	s.level = holdLevel
+	s.send(server, KindCreate, &s.create) // a backend repeats this at each start
+	s.pass(3600)
+	s.expect(noon+60, "p1 5/0")
+	s.succeed(0)
+	s.expect(noon + 60)
+}
+
+func TestHeldPeriodsExceedTheLimit(t *testing.T) {
+	s := newLeague(t, holdLevel, CreateRequest{Keep: KeepMax})
+	for range PeriodsMax + 2 {
+		s.send(playerNumber(1), KindSubmit, &SubmitRequest{Board: "b", Score: 5})
+		s.pass(60)
+	}
+	for len(s.queued) > 1 {
+		s.succeed(1)
+	}
+	home := grid.SlotOf("b")
+	s.boards[home] = gridtest.Recode(t, Decode, s.at(home))
+	s.expect(noon+60, "p1 5/0")
+	s.expect(noon + 120)
+	s.succeed(0)
+	s.expect(noon + 60)
+}
+
+func TestHoldFollowsAMovedEnd(t *testing.T) {
+	s := newLeague(t, holdLevel, CreateRequest{Keep: time.Second, Tournament: &Rules{Duration: 10, End: noon + 50}})
+	s.send(playerNumber(1), KindSubmitAttempt, &WriteRequest{Board: "b", Score: 5})
+	s.pass(20)
+	s.send(server, KindEdit, &EditRequest{Board: "b", End: noon + 3600})
+	s.pass(45)
+	s.succeed(1) // the reset's callback, but not the end's
+	s.expect(noon+60, "p1 5/0")
+	s.succeed(0)
+	s.expect(noon + 60)
+}
+
+func TestEntrantsOfAnOlderRoundRankLast(t *testing.T) {
+	for _, c := range []struct {
+		name    string
+		stripes int
+		then    func(*league)
+	}{
+		{"a score", 0, func(s *league) { s.send(playerNumber(2), KindAttempt, &WriteRequest{Board: "b", Score: 99}) }},
+		{"the end", 0, func(s *league) { s.pass(40) }},
+		{"the end, with stripes", 4, func(s *league) { s.pass(40) }},
+		{"the reset, with stripes", 4, func(s *league) { s.pass(60) }},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s := newLeague(t, lastRelease, CreateRequest{Sort: Ascending, Stripes: c.stripes,
+				Tournament: &Rules{Duration: 40, JoinRequired: true}})
+			for n := range 4 {
+				s.send(playerNumber(n), KindJoin, &JoinRequest{Board: "b"})
+			}
+			s.send(playerNumber(2), KindAttempt, &WriteRequest{Board: "b", Score: 60})
+			s.send(playerNumber(3), KindAttempt, &WriteRequest{Board: "b", Score: 0})
+			s.expect(noon+60, "p0 0/0", "p1 0/0", "p3 0/0", "p2 60/0")
+			s.level = entrantsLastLevel
+			c.then(s)
+			s.expect(noon+60, "p3 0/0", "p2 60/0", "p0 0/0", "p1 0/0")
+		})
+	}
+}
+
+func TestCorrectingAnEntrant(t *testing.T) {
+	s := newLeague(t, entrantsLastLevel, CreateRequest{Sort: Ascending,
+		Tournament: &Rules{Duration: 40, JoinRequired: true}})
+	s.send(playerNumber(0), KindJoin, &JoinRequest{Board: "b"})
+	s.send(playerNumber(1), KindJoin, &JoinRequest{Board: "b"})
+	home := grid.SlotOf("b")
+	s.at(home).Export(noon, func(*ImportedBoard) {}, func(r *ImportedRecord, _ bool) {
+		if r.Score != 0 || r.Subscore != 0 || r.Writes != 0 {
+			t.Errorf("an entrant is exported as %+v", r)
+		}
+	})
+	c := Correction{Board: "b", Owner: person(1), End: noon + 60, Score: 70, Old: &OldScore{}}
+	old, err := s.at(home).Apply(s.turn(home, s.stamp), kindCorrect, c.encode(), nil)
+	same(t, "the old scores", old, []byte{0x92, 0, 0}, err, fault.OK)
+	s.expect(0, "p1 70/0", "p0 0/0")
+}
+
+// A game that changes from Write to Submit must not be left with the order of its players' ids.
+func TestSubmitOrdersWrittenRecordsByTime(t *testing.T) {
+	for _, stripes := range []int{0, 4} {
+		s := newLeague(t, lastRelease, CreateRequest{Stripes: stripes})
+		for n := range 6 {
+			s.send(playerNumber(n), KindWrite, &WriteRequest{Board: "b", Score: 1})
+		}
+		s.level = submitRecordLevel
+		for n := range 6 {
+			s.send(playerNumber(n), KindSubmit, &SubmitRequest{Board: "b", Score: 9})
+		}
+		for slot, b := range s.boards {
+			s.boards[slot] = gridtest.Recode(t, Decode, b)
+		}
+		s.expect(0, "p0 9/0", "p1 9/0", "p2 9/0", "p3 9/0", "p4 9/0", "p5 9/0")
+	}
+}
+
+func TestRewindKeepsTheRulesOfSubmit(t *testing.T) {
+	s := newLeague(t, submitRecordLevel, CreateRequest{Tournament: &Rules{Duration: 60}})
+	for n := range 4 {
+		s.send(playerNumber(n), KindSubmitAttempt, &WriteRequest{Board: "b", Score: 500, Subscore: 1})
+	}
+	s.pass(60)
+	for n := range 4 {
+		s.send(playerNumber(n), KindSubmitAttempt, &WriteRequest{Board: "b", Score: 5, Subscore: 99})
+	}
+	home := grid.SlotOf("b")
+	s.at(home).Rewind(s.turn(home, (noon+30)*second), 0)
+	s.boards[home] = gridtest.Recode(t, Decode, s.at(home))
+	s.expect(0, "p0 500/1", "p1 500/1", "p2 500/1", "p3 500/1")
+}
