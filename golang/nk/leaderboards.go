@@ -85,6 +85,19 @@ func (c *call) leaderboardRecordWrite(
 	return toRecord(new(ok(c.api.WriteRecord(c.ctx, r))))
 }
 
+// LeaderboardRecordSubmit is like LeaderboardRecordWrite, but the earlier of two equal scores ranks
+// first, and the operator best compares score and subscore as a pair. Nakama does not have this
+// method.
+func (m *Module) LeaderboardRecordSubmit(
+	ctx context.Context, id, owner, username string, score, subscore int64,
+	metadata map[string]any, operator *int,
+) (_ *api.LeaderboardRecord, err error) {
+	c := m.begin(ctx)
+	defer c.end(&err)
+	r := writeRequest(id, owner, username, score, subscore, metadata, operator)
+	return toRecord(new(ok(c.api.SubmitRecord(c.ctx, r)))), nil
+}
+
 func (c *call) leaderboardRecordDelete(id, owner string) {
 	check(c.api.DeleteRecord(c.ctx, boardID(id), idOf(owner, "owner").OrSystem()))
 }

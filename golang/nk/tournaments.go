@@ -94,7 +94,19 @@ func (c *call) tournamentRecordWrite(
 	id, owner, username string, score, subscore int64, metadata map[string]any, operator *int,
 ) *api.LeaderboardRecord {
 	r := writeRequest(c.tournamentID(id), owner, username, score, subscore, metadata, operator)
-	return toRecord(new(ok(c.api.Attempt(c.ctx, r))))
+	return toRecord(new(ok(c.api.Attempt(c.ctx, leaderboard.Attempt, r))))
+}
+
+// TournamentRecordSubmit is like TournamentRecordWrite, with the rules of LeaderboardRecordSubmit.
+// Nakama does not have this method.
+func (m *Module) TournamentRecordSubmit(
+	ctx context.Context, id, owner, username string, score, subscore int64,
+	metadata map[string]any, operator *int,
+) (_ *api.LeaderboardRecord, err error) {
+	c := m.begin(ctx)
+	defer c.end(&err)
+	r := writeRequest(c.tournamentID(id), owner, username, score, subscore, metadata, operator)
+	return toRecord(new(ok(c.api.Attempt(c.ctx, leaderboard.SubmitAttempt, r)))), nil
 }
 
 func (c *call) tournamentRecordDelete(id, owner string) {

@@ -65,9 +65,11 @@ func TestWritesAreDeclaredAndFound(t *testing.T) {
 			[]any{&api.ValidatedPurchase{UserId: user, TransactionId: "t", ProductId: "p"}, coins, objects}},
 		{"AccountImportId", []any{`{"account": {"user": {}, "wallet": "{\"coins\": 99}"}}`, user}},
 		{"LeaderboardRecordWrite", []any{"top", user}},
+		{"LeaderboardRecordSubmit", []any{"top", user}},
 		{"LeaderboardRecordDelete", []any{"top", user}},
 		{"LeaderboardDelete", []any{"top"}},
 		{"TournamentRecordWrite", []any{"cup", user}},
+		{"TournamentRecordSubmit", []any{"cup", user}},
 		{"TournamentRecordDelete", []any{"cup", user}},
 		{"TournamentDelete", []any{"cup"}},
 	} {

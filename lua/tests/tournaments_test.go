@@ -73,9 +73,9 @@ test.case("functions", function()
 	refused("is full", nk.leaderboard_record_write, "cup", cy, "cy", 40)
 	nk.tournament_add_attempt("cup", ada, 2)
 	local r = nk.tournament_record_write("cup", ada, "ada", 60, 0, nil, "SET")
-	test.equal({r.score, r.num_score, r.max_num_score, r.rank}, {60, 2, 3, 2})
+	test.equal({r.score, r.num_score, r.max_num_score, r.rank}, {60, 2, 3, 1})
 	local around = nk.tournament_records_haystack("cup", ada, 5)
-	test.equal({#around, around[1].username, around[1].num_score, around[2].max_num_score}, {2, "bo", 0, 3})
+	test.equal({#around, around[2].username, around[2].num_score, around[1].max_num_score}, {2, "bo", 0, 3})
 	local cup = {id = "cup", title = "Cup", description = "Fast", category = 7, sort_order = "0", operator = "best",
 		size = 2, max_size = 2, max_num_score = 1, duration = 600, start_active = now, end_active = now + 600,
 		can_enter = false, metadata = {prize = 5}, create_time = now, start_time = now, join_required = true,

@@ -5,7 +5,7 @@ nk.run_once(function() nk.leaderboard_create("wins", true, "desc", "incr") end)
 
 nk.register_rpc(function(context, name)
   local user = nk.authenticate_custom(name, name, true)
-  nk.leaderboard_record_write("wins", user, name, 1)
+  nk.leaderboard_record_submit("wins", user, name, 1)
   nk.wallet_update(user, {coins = 10})
   nk.storage_write({{collection = "saves", key = "hero", user_id = user, value = {name = name}}})
   nk.channel_message_send(nk.channel_id_build(user, name, 1), {text = "hello"}, user, name, true)

@@ -3,92 +3,13 @@ package backend
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/nakama"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 )
-
-// WriteRecord submits a score. As on Nakama, it also writes to a tournament, which the owner need
-// not have joined and in which the owner need not have an attempt left.
-func (a *API) WriteRecord(
-	ctx context.Context, r *leaderboard.WriteRequest,
-) (nakama.LeaderboardRecord, error) {
-	reply, err := Do(ctx, a.Client, leaderboard.Write, r)
-	rules, err := a.rulesAfter(ctx, err, r.Board)
-	if rules != nil {
-		reply, err = a.forceAttempt(ctx, r)
-	}
-	if err != nil {
-		return nakama.LeaderboardRecord{}, err
-	}
-	return a.writtenRecord(ctx, r.Board, rules, &reply), nil
-}
-
-func (a *API) writtenRecord(
-	ctx context.Context, board string, rules *leaderboard.Rules, r *leaderboard.WriteReply,
-) nakama.LeaderboardRecord {
-	switch {
-	case a.node.Unranked.Has(board):
-		r.Record.Rank = 0
-	case r.Record.Owner == grid.ID{}: // a job has lost the reply; see job.ReplyDropped
-	case r.Record.Rank == 0 && !r.Unranked:
-		r.Record.Rank = a.stripedRank(ctx, board, r)
-	}
-	period := nakama.Period{Board: board, Expiry: r.End, Rules: rules}
-	return nakama.NewLeaderboardRecord(period, &r.Record)
-}
-
-// stripedRank looks up the rank of a written record, which its stripe cannot know. If that fails it
-// returns 0, because an error would make the module repeat a write that has succeeded.
-func (a *API) stripedRank(ctx context.Context, board string, r *leaderboard.WriteReply) int {
-	owner := r.Record.Owner
-	// This reader also finds the record if its owner is shadow-banned.
-	reader := grid.Caller{Server: true, User: owner, Shadowed: true}
-	page, err := DoAs(ctx, a.Client, reader, leaderboard.Owners,
-		&leaderboard.OwnersRequest{Board: board, Owners: []grid.ID{owner}, Period: r.End})
-	if err != nil || len(page.Records) == 0 {
-		return 0
-	}
-	return page.Records[0].Rank
-}
-
-// rulesAfter returns a tournament's rules if err may mean that the board is one. Otherwise it
-// returns the error.
-func (a *API) rulesAfter(ctx context.Context, err error, board string) (*leaderboard.Rules, error) {
-	if fault.CodeOf(err) != fault.FailedPrecondition {
-		return nil, err
-	}
-	b, failed := a.findBoard(ctx, board)
-	if b == nil || b.Tournament == nil {
-		return nil, cmp.Or(failed, err)
-	}
-	return b.Tournament, nil
-}
-
-func (a *API) forceAttempt(
-	ctx context.Context, r *leaderboard.WriteRequest,
-) (leaderboard.WriteReply, error) {
-	reply, err := Do(ctx, a.Client, leaderboard.Attempt, r)
-	switch {
-	case errors.Is(err, leaderboard.ErrNotJoined):
-		err = run(ctx, a, leaderboard.Join,
-			&leaderboard.JoinRequest{Board: r.Board, Owner: r.Owner, Names: r.Names})
-	case errors.Is(err, leaderboard.ErrNoAttempts):
-		err = run(ctx, a, leaderboard.AddAttempts,
-			&leaderboard.AttemptsRequest{Board: r.Board, Owner: r.Owner, Count: 1})
-	default:
-		return reply, err
-	}
-	if err != nil {
-		return reply, err
-	}
-	return Do(ctx, a.Client, leaderboard.Attempt, r)
-}
 
 // DeleteRecord deletes a record from a leaderboard or a tournament.
 func (a *API) DeleteRecord(ctx context.Context, board string, owner grid.ID) error {

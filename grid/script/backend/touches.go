@@ -29,6 +29,8 @@ func (t *toucher) request(q grid.Request) {
 		}
 	case *leaderboard.WriteRequest:
 		t.score(q.Owner, q.Board)
+	case *leaderboard.SubmitRequest:
+		t.score(q.Owner, q.Board)
 	case *leaderboard.RemoveRequest:
 		t.score(q.Owner, q.Board)
 	case *leaderboard.DeleteRequest:

@@ -63,15 +63,19 @@ func (a *API) ListTournaments(
 	return tournament.Page{Tournaments: all, Next: next}, err
 }
 
-// Attempt submits a score to a tournament.
+// Attempt sends a score to a tournament, with leaderboard.Attempt or leaderboard.SubmitAttempt.
 func (a *API) Attempt(
-	ctx context.Context, r *leaderboard.WriteRequest,
+	ctx context.Context, attempt ScoreOperation, r *leaderboard.WriteRequest,
 ) (nakama.LeaderboardRecord, error) {
+	if attempt.Kind == leaderboard.KindSubmitAttempt &&
+		!a.Calls.AtLevel(leaderboard.SubmitAttempt.Since) {
+		return nakama.LeaderboardRecord{}, errNotFinalised
+	}
 	rules, err := a.rules(ctx, r.Board) // read first, so that nothing can fail after the write
 	if err != nil {
 		return nakama.LeaderboardRecord{}, err
 	}
-	reply, err := Do(ctx, a.Client, leaderboard.Attempt, r)
+	reply, err := Do(ctx, a.Client, attempt, r)
 	if err != nil {
 		return nakama.LeaderboardRecord{}, err
 	}

@@ -195,6 +195,7 @@ var Families = append([]Family{
 		{"leaderboard_list", Nothing, boardList},
 		{"leaderboards_get_id", Nothing, boardsGet},
 		{"leaderboard_ranks_disable", Boards, boardRanksDisable},
+		{"leaderboard_record_submit", Scores | Boards, recordSubmit},
 		{"leaderboard_record_write", Scores | Boards, recordWrite},
 		{"leaderboard_records_list", Nothing, recordsList},
 		{"leaderboard_record_delete", Scores, recordDelete},
@@ -277,6 +278,7 @@ var Families = append([]Family{
 		{"tournament_ranks_disable", Boards, tournamentRanksDisable},
 		{"tournaments_ranks_disable", Boards,
 			tournamentRanksDisable}, // as Nakama's JavaScript has it
+		{"tournament_record_submit", Scores, tournamentRecordSubmit},
 		{"tournament_record_write", Scores, tournamentRecordWrite},
 		{"tournament_delete", Scores, tournamentDelete},
 		{"tournament_add_attempt", Boards, tournamentAddAttempts},

@@ -10,12 +10,23 @@ import (
 	"github.com/thronggrid/throng/grid/script/backend"
 )
 
+// nk.leaderboard_record_submit(id: string, ownerId: string, username: string | null | undefined,
+// score: number, subscore?: number, metadata?: Data, operator?: OperatorName): LeaderboardRecord -
+// Submits a score, which must be a whole number.
+// Differs: Throng only: the earlier of two equal scores ranks first
+func recordSubmit(c Call) {
+	record, err := c.api.SubmitRecord(c.CallContext(), c.submitRequest(c.boardID()))
+	c.check("error submitting leaderboard record", err)
+	c.Return(scoreFields(&record))
+}
+
 // nk.leaderboard_record_write(id: string, ownerId: string, username?: string, score?: number,
-// subscore?: number, metadata?: Data, operator?: OperatorName): LeaderboardRecord - Submits a
-// score, which must be a whole number.
+// subscore?: number, metadata?: Data, operator?: OperatorName): LeaderboardRecord - Writes a score
+// by Nakama's rules.
 // Differs: metadata is limited by `record_metadata_bytes_max`; without a username, the record gets
-// the owner's; a tournament must be open and have room
+// the owner's; without a score, it keeps its own; a tournament must be open and have room
 func recordWrite(c Call) {
+	const failure = "error writing leaderboard record"
 	r := c.writeRequest(c.boardID())
 	c.require(r.Score >= 0, 4, "expects score to be >= 0")
 	c.require(r.Subscore >= 0, 5, "expects subscore to be >= 0")
@@ -25,9 +36,44 @@ func recordWrite(c Call) {
 		}
 		r.Override, r.Operator = true, c.operator(7, name)
 	}
+	if unchanged := c.keepMissingScore(failure, r); unchanged != nil {
+		c.Return(scoreFields(unchanged))
+		return
+	}
 	record, err := c.api.WriteRecord(c.CallContext(), r)
-	c.check("error writing leaderboard record", err)
+	c.check(failure, err)
 	c.Return(scoreFields(&record))
+}
+
+// keepMissingScore calls backend.API.KeepScore if the script has passed no score.
+func (c Call) keepMissingScore(
+	failure string, r *leaderboard.WriteRequest,
+) *nakama.LeaderboardRecord {
+	if c.has(4) {
+		return nil
+	}
+	var subscore *int64
+	if c.has(5) {
+		subscore = new(r.Subscore)
+	}
+	unchanged, err := c.api.KeepScore(c.CallContext(), r, subscore)
+	c.check(failure, err)
+	return unchanged
+}
+
+// submitRequest reads the arguments of a submit to a leaderboard or a tournament.
+func (c Call) submitRequest(board string) *leaderboard.WriteRequest {
+	c.expect(c.has(4), 4, "expects a score")
+	r := c.writeRequest(board)
+	c.readOverride(r)
+	return r
+}
+
+// readOverride reads the optional operator that replaces the board's.
+func (c Call) readOverride(r *leaderboard.WriteRequest) {
+	if name := strings.ToLower(c.OptString(7, "")); name != "" && name != "no_override" {
+		r.Override, r.Operator = true, c.operator(7, name)
+	}
 }
 
 // owner reads the ID of a record's owner, which may be the system user.
@@ -40,8 +86,8 @@ func (c Call) writeRequest(board string) *leaderboard.WriteRequest {
 		Subscore: c.score(5), Metadata: c.tableJSON(6)}
 }
 
-// score reads a score from the script's argument n, which in Lua may be a numeric string. A missing
-// score is 0.
+// score reads a score from the script's argument n, which in Lua may be a numeric string. It
+// returns 0 if the argument is missing.
 func (c Call) score(n int) int64 {
 	if c.JavaScript || !c.has(n) {
 		return c.OptInt64(n, 0)

@@ -1,8 +1,6 @@
 package nk
 
 import (
-	"strings"
-
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/tournament"
@@ -91,18 +89,28 @@ func tournamentAddAttempts(c Call) {
 	must(c, "error adding tournament attempts", leaderboard.AddAttempts, &r)
 }
 
+// nk.tournament_record_submit(id: string, ownerId: string, username: string | null | undefined,
+// score: number, subscore?: number, metadata?: Data, operator?: OperatorName): LeaderboardRecord -
+// Submits a score, which uses one attempt.
+// Differs: Throng only: the earlier of two equal scores ranks first
+func tournamentRecordSubmit(c Call) {
+	r := c.submitRequest(c.tournamentID())
+	record, err := c.api.Attempt(c.CallContext(), leaderboard.SubmitAttempt, r)
+	c.check("error submitting tournament record", err)
+	c.Return(scoreFields(&record))
+}
+
 // nk.tournament_record_write(id: string, ownerId: string, username?: string, score?: number,
-// subscore?: number, metadata?: Data, operator?: OperatorName): LeaderboardRecord - Submits a
-// score, which uses one attempt.
+// subscore?: number, metadata?: Data, operator?: OperatorName): LeaderboardRecord - Writes a score
+// by Nakama's rules, which uses one attempt.
 // Differs: raises an error when no attempts are left, whereas Nakama raises none if the tournament
-// requires joining
+// requires joining; without a score, the record keeps its own
 func tournamentRecordWrite(c Call) {
 	const failure = "error writing tournament record"
 	r := c.writeRequest(c.tournamentID())
-	if name := strings.ToLower(c.OptString(7, "")); name != "" && name != "no_override" {
-		r.Override, r.Operator = true, c.operator(7, name)
-	}
-	record, err := c.api.Attempt(c.CallContext(), r)
+	c.readOverride(r)
+	c.keepMissingScore(failure, r) // in a tournament, an attempt is always left to write
+	record, err := c.api.Attempt(c.CallContext(), leaderboard.Attempt, r)
 	c.check(failure, err)
 	c.Return(scoreFields(&record))
 }

@@ -56,7 +56,8 @@ var operations = []struct {
 	{`gift\.send`, nk.Gifts | nk.Notifications},
 	{`gift\.stop`, nk.GiftStops},
 	{`purchase\..*`, nk.Purchases},
-	{`board\.(write|submit|remove|delete)|tournament\.(write|remove)`, nk.Scores},
+	{`board\.(write|submit|submit_record|remove|delete)`, nk.Scores},
+	{`tournament\.(write|submit|remove)`, nk.Scores},
 	// No wildcard, or a new way to write a score would pass for a board's setting.
 	{`board\.(create|keep|ranks)|tournament\.(edit|join|add_attempts)`, nk.Boards},
 	{`profile\..*|account\.(rename|display_name)|0x058[5e]`, nk.Profiles},

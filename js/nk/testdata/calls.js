@@ -318,6 +318,8 @@ function leaderboards(nk, {ann, bob, cat, opaque}) {
   nk.leaderboardRecordsHaystack("arena", cat, 2);
   nk.leaderboardRecordDelete("arena", ann);
   nk.leaderboardRecordWrite("arena", nobody);
+  nk.leaderboardRecordSubmit("arena", ann, "ann", -7, 1, {a_b: []}, "set");
+  nk.leaderboardRecordSubmit("arena", ann, "ann");
 }
 
 function tournaments(nk, {ann}) {
@@ -330,6 +332,7 @@ function tournaments(nk, {ann}) {
   nk.tournamentRecordWrite("cup", ann, "ann", 7);
   nk.tournamentRecordsList("cup", [], 10);
   nk.tournamentRecordsHaystack("cup", ann);
+  nk.tournamentRecordSubmit("cup", ann, undefined, 8);
   nk.tournamentRecordDelete("cup", ann);
   nk.tournamentsRanksDisable("cup");
   nk.tournamentDelete("cup");

@@ -15,7 +15,7 @@ test.case("words are filtered", function()
 end)
 
 test.case("the winner is paid for one race", function()
-  nk.leaderboard_record_write("race", ada, "ada", 42)
+  nk.leaderboard_record_submit("race", ada, "ada", 42)
   test.advance(3 * 60)
   test.equal(coins(), 300)
 end)

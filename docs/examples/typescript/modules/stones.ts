@@ -37,7 +37,7 @@ export const stones: nkruntime.TurnRules<State> = {
 
   // The other rules may run twice, so only this one writes data.
   ended(ctx, logger, nk, match) {
-    nk.leaderboardRecordWrite(LEADERBOARD, match.state.winner!, undefined, 1);
+    nk.leaderboardRecordSubmit(LEADERBOARD, match.state.winner!, undefined, 1);
   },
 };
 

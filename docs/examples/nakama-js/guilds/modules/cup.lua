@@ -49,7 +49,7 @@ end, "cup_enter")
 
 nk.register_rpc(function(context, payload)
   local guild, pips = guild_of(context, MEMBER), math.random(6)
-  local record = in_cup(payload, nk.tournament_record_write, guild.id, guild.name, pips)
+  local record = in_cup(payload, nk.tournament_record_submit, guild.id, guild.name, pips)
   return nk.json_encode({pips = pips, left = record.max_num_score - record.num_score})
 end, "cup_throw")
 

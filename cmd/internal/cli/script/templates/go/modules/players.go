@@ -60,6 +60,12 @@ func checkDisplayName(_ context.Context, _ runtime.Logger, _ *sql.DB, _ runtime.
 	return in, nil
 }
 
+// scores is a method that Throng adds to nk. Of two equal scores, the earlier ranks first.
+type scores interface {
+	LeaderboardRecordSubmit(ctx context.Context, id, owner, username string, score, subscore int64,
+		metadata map[string]any, operator *int) (*api.LeaderboardRecord, error)
+}
+
 // reward gives a race's winner a trophy.
 func reward(ctx context.Context, nk runtime.NakamaModule, winner string) error {
 	wallet, _, err := nk.WalletUpdate(ctx, winner, map[string]int64{"trophies": 1}, nil, true)
@@ -72,6 +78,6 @@ func reward(ctx context.Context, nk runtime.NakamaModule, winner string) error {
 	}
 	name := cmp.Or(account.User.DisplayName, account.User.Username)
 	wins := wallet["trophies"]
-	_, err = nk.LeaderboardRecordWrite(ctx, leaderboard, winner, name, wins, 0, nil, nil)
+	_, err = nk.(scores).LeaderboardRecordSubmit(ctx, leaderboard, winner, name, wins, 0, nil, nil)
 	return err
 }

@@ -32,7 +32,7 @@ function M.reward(winner)
   local wallet = nk.wallet_update(winner, {trophies = 1})
   local user = nk.account_get_id(winner).user
   local name = user.display_name ~= "" and user.display_name or user.username
-  nk.leaderboard_record_write(M.LEADERBOARD, winner, name, wallet.trophies)
+  nk.leaderboard_record_submit(M.LEADERBOARD, winner, name, wallet.trophies)
 end
 
 return M

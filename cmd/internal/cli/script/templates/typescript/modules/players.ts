@@ -30,5 +30,5 @@ export const checkDisplayName: nkruntime.BeforeHookFunction<nkruntime.UserUpdate
 export function reward(nk: nkruntime.Nakama, winner: string) {
   const { trophies } = nk.walletUpdate(winner, { trophies: 1 }).updated;
   const { user } = nk.accountGetId(winner);
-  nk.leaderboardRecordWrite(LEADERBOARD, winner, user.displayName || user.username, trophies);
+  nk.leaderboardRecordSubmit(LEADERBOARD, winner, user.displayName || user.username, trophies);
 }
