@@ -325,6 +325,8 @@ declare namespace nkruntime {
     /** Disables a leaderboard's ranks. */
     leaderboardRanksDisable(id: string): void;
     /** Submits a score, which must be a whole number. */
+    leaderboardRecordSubmit(id: string, ownerId: string, username: string | null | undefined, score: number, subscore?: number | null, metadata?: Data | null, operator?: OperatorName | null): LeaderboardRecord;
+    /** Writes a score by Nakama's rules. */
     leaderboardRecordWrite(id: string, ownerId: string, username?: string | null, score?: number | null, subscore?: number | null, metadata?: Data | null, operator?: OperatorName | null): LeaderboardRecord;
     /** Returns the owners' records and, if a limit is given, a page of the ranking. */
     leaderboardRecordsList(id: string, ownerIds?: string[] | null, limit?: number | null, cursor?: string | null, expiry?: number | null): Required<LeaderboardRecordList>;
@@ -461,6 +463,8 @@ declare namespace nkruntime {
     /** Another name for tournamentRanksDisable. */
     tournamentsRanksDisable(id: string): void;
     /** Submits a score, which uses one attempt. */
+    tournamentRecordSubmit(id: string, ownerId: string, username: string | null | undefined, score: number, subscore?: number | null, metadata?: Data | null, operator?: OperatorName | null): LeaderboardRecord;
+    /** Writes a score by Nakama's rules, which uses one attempt. */
     tournamentRecordWrite(id: string, ownerId: string, username?: string | null, score?: number | null, subscore?: number | null, metadata?: Data | null, operator?: OperatorName | null): LeaderboardRecord;
     /** Deletes a tournament and its records. */
     tournamentDelete(id: string): void;
