@@ -38,6 +38,8 @@ func TestClientsCannotNameStripes(t *testing.T) {
 			r.Board = key
 		case *RanksRequest:
 			r.Board = key
+		case *ReleaseRequest:
+			r.Board = key
 		case *KeepRequest:
 			r.Board = key
 		case *InfoRequest:
