@@ -203,9 +203,12 @@ func TestHelloDeadline(t *testing.T) {
 	s := servePaused(t, nil)
 	p, q := s.dial(), s.dial()
 	q.write(request(wire.KindHello, 0, 1, []byte{0x90})[:9]) // send only part of a hello
+	probed := s.dial()
+	probed.reply(probed.send(wire.KindPing, 0, emptyBody))
 	pause := s.runClock()
 	p.goodbye(wire.HelloLate)
 	q.goodbye(wire.HelloLate)
+	probed.goodbye(wire.HelloLate)
 	pause()
 	r := s.login()
 	s.runClock()

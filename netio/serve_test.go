@@ -33,6 +33,37 @@ func TestRequests(t *testing.T) {
 	}
 }
 
+// One ping may precede hello. It opens no session, and permits nothing else.
+func TestPingBeforeHello(t *testing.T) {
+	s := serve(t, nil)
+	overWebSocket := func() *peer {
+		p, _ := s.dialWeb(0)
+		return p
+	}
+	for _, dial := range []func() *peer{s.dial, overWebSocket} {
+		probed := func() *peer {
+			p := dial()
+			id := p.send(wire.KindPing, 0, emptyBody)
+			if f := p.frame(); f.Kind != wire.KindPing || f.Flags != wire.Reply || f.ID != id {
+				t.Fatalf("ping: %+v", f)
+			}
+			return p
+		}
+		p := probed()
+		p.send(wire.KindHello, 0, new(aHello()).Append(nil))
+		p.welcomed()
+		p.works()
+		for _, kind := range []grid.Kind{wire.KindPing, kindGet} {
+			p := probed()
+			p.failure(p.send(kind, 0, emptyBody), fault.Unauthenticated)
+			p.goodbye(wire.HelloExpected)
+		}
+		p = probed()
+		p.write([]byte("GET / HTTP/1.1\r\n\r\n"))
+		p.goodbye(wire.BadFrame)
+	}
+}
+
 func TestErrorsOfRequests(t *testing.T) {
 	s := serve(t, nil)
 	p := s.login()
@@ -211,7 +242,6 @@ func TestBadStreams(t *testing.T) {
 		"a large frame":        {true, []byte{0, 1, 0, 0}, wire.BadFrame},
 		"a large hello":        {false, []byte{0, 0, 0x20, 0}, wire.BadFrame},
 		"a request first":      {false, request(kindGet, 0, 1, get("a")), wire.HelloExpected},
-		"a ping first":         {false, request(wire.KindPing, 0, 1, []byte{0x90}), wire.HelloExpected},
 		"an undecodable hello": {false, request(wire.KindHello, 0, 1, []byte{0xc1}), wire.BadHello},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -10,6 +10,7 @@ type State uint8
 
 const (
 	Fresh      State = iota // waiting for the client's hello
+	Probed                  // still waiting for hello, after answering one ping
 	Greeting                // opening the session; requests wait
 	Open                    // serves requests
 	HTTP                    // serves HTTP requests and has no session
@@ -17,6 +18,9 @@ const (
 	HalfClosed              // the sending side is shut down; waiting for the client to close
 	Gone                    // closed
 )
+
+// AwaitsHello reports whether the connection has yet to send hello.
+func (s State) AwaitsHello() bool { return s <= Probed }
 
 // Conn is a client connection, owned by its loop's goroutine. It is kept small because most
 // connections are idle. The upper-layer struct that embeds it is called its owner.

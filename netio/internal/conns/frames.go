@@ -41,7 +41,7 @@ func (k *Conn) frames(b []byte) (used int) {
 // frameMax returns the size limit for the next frame.
 func (k *Conn) frameMax() int {
 	switch {
-	case k.State != Fresh:
+	case !k.State.AwaitsHello():
 		return k.FrameMax()
 	case k.Protocol() != nil: // the server builds this hello from the upgrade request
 		return websocket.HandshakeBytesMax

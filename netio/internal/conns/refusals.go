@@ -36,7 +36,7 @@ func (s *Server) tooManyUnauthenticated() string {
 
 // tooLate returns the goodbye for a handshake timeout.
 func (s *Server) tooLate(at State) wire.Goodbye {
-	if at == Fresh {
+	if at.AwaitsHello() {
 		return wire.Goodbye{Reason: wire.HelloLate, Text: fmt.Sprintf("no hello came within the "+
 			"%v of hello_timeout: send it as soon as the connection is up", s.options.HelloTimeout)}
 	}
@@ -56,7 +56,7 @@ func (k *Conn) badFrame(err error) string {
 	if !errors.As(err, &e) {
 		return ""
 	}
-	if k.State == Fresh {
+	if k.State.AwaitsHello() {
 		return fmt.Sprintf("a hello of %d bytes, which has %d to %d: does this speak the "+
 			"protocol of Throng? See %s",
 			e.Bytes, wire.FrameBytesMin, e.Max, manual.Page("protocol.md"))

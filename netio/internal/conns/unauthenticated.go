@@ -65,6 +65,13 @@ func (l *Loop) expireHellos() {
 	}
 }
 
+// AnswerProbe answers the ping that may precede hello. A client that dials several nodes sends its
+// hello only to the first that answers. The handshake's time limit keeps running.
+func (k *Conn) AnswerProbe(id uint32) {
+	k.State = Probed
+	k.AnswerEmpty(wire.KindPing, wire.Reply, id)
+}
+
 // Greet records that hello has arrived and pauses input until Welcome. WebSocket clients always
 // answer pings, regardless of answersPings.
 func (k *Conn) Greet(answersPings bool) {

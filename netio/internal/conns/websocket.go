@@ -106,7 +106,7 @@ func (k *Conn) serveMessages() {
 	}
 	used, most := 0, k.FrameMax()
 	defer func() { l.traffic.bytesIn += uint64(used) }()
-	for k.State == Fresh || k.State == Open {
+	for k.State.AwaitsHello() || k.State == Open {
 		left := len(b) - used
 		if left == 0 {
 			break

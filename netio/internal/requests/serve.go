@@ -14,7 +14,11 @@ import (
 // The waiting argument is the number of unprocessed input bytes on the connection.
 func (l *Loop) Serve(c *conns.Conn, f wire.Frame, waiting int) bool {
 	k := c.Owner().(*Conn)
-	if k.State == conns.Fresh {
+	if k.State == conns.Fresh && f.Kind == wire.KindPing {
+		k.AnswerProbe(f.ID)
+		return true
+	}
+	if k.State.AwaitsHello() {
 		l.Hello(&k.Client, f)
 		return true
 	}

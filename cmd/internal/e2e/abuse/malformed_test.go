@@ -31,7 +31,7 @@ func speakOther(a *abuser) {
 		"an endless frame":   {[]byte{0xff, 0xff, 0xff, 0xff}, wire.BadFrame},
 		"an empty frame":     {make([]byte, 12), wire.BadFrame},
 		"a hello too long":   {wire.End(append(wire.Begin(nil, 1, 0, 1), make([]byte, 5000)...), 0), wire.BadFrame},
-		"no hello first":     {frameOf(wire.KindPing, 1, []byte{0x90}), wire.HelloExpected},
+		"no hello first":     {frameOf(wire.KindToken, 1, []byte{0x90}), wire.HelloExpected},
 		"no msgpack":         {frameOf(wire.KindHello, 1, bytes.Repeat([]byte{0xc1}, 40)), wire.BadHello},
 		"an array too short": {frameOf(wire.KindHello, 1, h.Append(nil)[:20]), wire.BadHello},
 	} {
