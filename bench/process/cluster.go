@@ -208,7 +208,9 @@ func (c *Cluster) Addrs() []string {
 func (c *Cluster) Dial(
 	ctx context.Context, prefers int, o client.Options,
 ) (*client.Client, error) {
-	all := Throng{Addr: Prefer(c.Addrs(), prefers), Key: c.Key}
+	addrs := c.Addrs()
+	o.First = addrs[prefers%len(addrs)]
+	all := Throng{Addr: strings.Join(addrs, ","), Key: c.Key}
 	return all.Dial(ctx, o)
 }
 
@@ -229,10 +231,4 @@ func (c *Cluster) Kill() {
 // Stop ends all nodes with SIGTERM, at the same time.
 func (c *Cluster) Stop(ctx context.Context) error {
 	return c.each(c.Nodes, func(n *Node) error { return n.Stop(ctx) })
-}
-
-// Prefer joins the addresses with commas, rotated so that addrs[first%len(addrs)] comes first.
-func Prefer(addrs []string, first int) string {
-	first %= len(addrs)
-	return strings.Join(slices.Concat(addrs[first:], addrs[:first]), ",")
 }

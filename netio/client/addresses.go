@@ -1,28 +1,28 @@
 package client
 
 import (
-	"context"
-	"errors"
 	"math/rand/v2"
 	"net"
+	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/maintenance"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// addresses lists the nodes of one cluster and tracks which to dial next.
+// addresses lists the nodes of one cluster.
 type addresses struct {
-	all []string
-	at  int // index of the address to try first
+	all   []string // in the order of dialling
+	first string   // Options.First, until it has been dialled
 
 	lateHellos int               // timed-out handshakes that a server may still process
 	lateToken  *wire.ResumeToken // the resume token sent in the latest unanswered hello
 }
 
-// newAddresses parses a comma-separated list of addresses.
-func newAddresses(list string) (addresses, error) {
+// newAddresses parses a comma-separated list of addresses. Every copy of a game has the same list,
+// so it is shuffled.
+func newAddresses(list, first string) (addresses, error) {
 	all := strings.Split(list, ",")
 	for i := range all {
 		if all[i] = strings.TrimSpace(all[i]); all[i] == "" {
@@ -30,7 +30,12 @@ func newAddresses(list string) (addresses, error) {
 				"empty address in %q: want host:port, or a comma-separated list", list)
 		}
 	}
-	return addresses{all: all}, nil
+	if first != "" && !slices.Contains(all, first) {
+		return addresses{}, fault.New(fault.InvalidArgument,
+			"Options.First is %q, which is not one of the addresses %q", first, list)
+	}
+	rand.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
+	return addresses{all: all, first: first}, nil
 }
 
 // check rejects malformed TCP addresses, which would otherwise be retried forever.
@@ -49,41 +54,20 @@ func (a *addresses) check() error {
 
 func (a *addresses) single() bool { return len(a.all) == 1 }
 
-// advance makes the next address the first to be tried.
-func (a *addresses) advance() { a.at = (a.at + 1) % len(a.all) }
-
-// shuffle randomises the order of the fallback addresses. Otherwise all clients of a failed node
-// would move to the same node, and a rolling restart would gather every client on one node.
-func (a *addresses) shuffle() {
-	a.all[0], a.all[a.at] = a.all[a.at], a.all[0]
-	a.at = 0
-	others := a.all[1:]
-	rand.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
+// putLast makes addr the last to be dialled, if it is in the list.
+func (a *addresses) putLast(addr string) {
+	if i := slices.Index(a.all, addr); i >= 0 {
+		a.all = append(slices.Delete(a.all, i, i+1), addr)
+	}
 }
 
-// dial connects to the first node that accepts the client. A permanent error is returned
-// immediately. If all nodes fail, dial returns the last error with a message that lists every
-// failure.
-func (a *addresses) dial(
-	ctx context.Context, o *Options, resume *wire.ResumeToken,
-) (l *link, err error) {
-	said := make([]string, 0, len(a.all))
-	for range a.all {
-		l, err = dial(ctx, a.all[a.at], o, resume)
-		if err == nil || errors.As(err, new(refusal)) || errors.Is(err, maintenance.ErrClosed) ||
-			ctx.Err() != nil {
-			return l, err
-		}
-		if resume != nil && errors.As(err, new(unanswered)) {
-			a.addLateHello(resume)
-		}
-		said = append(said, a.all[a.at]+": "+fault.Of(err).Message)
-		a.advance()
+// hostOf returns the host and port of a node's public URL, as the list would have them.
+func hostOf(u *url.URL) string {
+	port := u.Port()
+	if port == "" && u.Scheme == "wss" {
+		port = "443"
+	} else if port == "" {
+		port = "80"
 	}
-	if a.single() {
-		return nil, err
-	}
-	last := *fault.Of(err)
-	last.Message = "could not connect to any node: " + strings.Join(said, "; ")
-	return nil, &last
+	return net.JoinHostPort(u.Hostname(), port)
 }

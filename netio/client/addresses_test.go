@@ -12,7 +12,7 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// TestAddresses checks that a client connects to the first available node. After that node's goodbye, the client must
+// TestAddresses checks that a client starts at Options.First. After that node's goodbye, the client must
 // move to the next node without delay.
 func TestAddresses(t *testing.T) {
 	later := wire.Goodbye{Reason: wire.Shutdown, After: time.Hour}
@@ -22,8 +22,9 @@ func TestAddresses(t *testing.T) {
 		c.Close()
 	}}
 	second := &script{serve: func(c *scripted, f wire.Frame) { c.submitted(f) }}
-	list := "127.0.0.1:1, " + startScript(t, first) + "," + startScript(t, second)
-	c := connect(t, list, Custom("somebody"))
+	start := startScript(t, first)
+	list := "127.0.0.1:1, " + startScript(t, second) + "," + start
+	c := connectWith(t, list, Options{Credential: Custom("somebody"), First: start})
 	for range 3 {
 		r := leaderboard.SubmitRequest{Board: "weekly", Score: 1}
 		if _, err := c.Submit(t.Context(), r); err != nil {
@@ -32,6 +33,16 @@ func TestAddresses(t *testing.T) {
 	}
 	if got := c.Stats().Connects; got != 2 {
 		t.Errorf("%d connections, want one to each node that is up", got)
+	}
+}
+
+func TestFirstIsOnlyAPreference(t *testing.T) {
+	const down = "127.0.0.1:1"
+	up := startScript(t, &script{})
+	o := Options{Credential: Custom("somebody"), First: down}
+	connectWith(t, up+","+down, o)
+	if _, err := Dial(t.Context(), up, o); fault.CodeOf(err) != fault.InvalidArgument {
+		t.Errorf("a first address that is not in the list: %v", err)
 	}
 }
 
@@ -73,18 +84,17 @@ func TestRestartsSpreadClients(t *testing.T) {
 	at := map[string]int{}
 	var all [clients]addresses
 	for i := range all {
-		all[i], _ = newAddresses(strings.Join(nodes, ","))
-		all[i].shuffle()
+		all[i], _ = newAddresses(strings.Join(nodes, ","), "")
 	}
 	for _, down := range nodes {
 		for i := range all {
-			if a := &all[i]; a.all[a.at] == down {
-				a.advance()
+			if a := &all[i]; a.all[0] == down {
+				a.putLast(down)
 			}
 		}
 	}
 	for i := range all {
-		at[all[i].all[all[i].at]]++
+		at[all[i].all[0]]++
 	}
 	for node, n := range at {
 		if n > clients/2 {

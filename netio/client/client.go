@@ -72,8 +72,9 @@ type Client struct {
 // Dial connects to a server and logs in. It does not retry, and its error is a *fault.Error. Once
 // connected, the client reconnects automatically until Close.
 //
-// addr is host:port, or a comma-separated list of nodes in one cluster. Each is tried once, in
-// order. If the connection is lost later, the session resumes on another node.
+// addr is host:port, or a comma-separated list of nodes in one cluster. They are dialled in random
+// order, and a silent node delays the next by only a second. If the connection is lost later, the
+// session resumes on another node.
 func Dial(ctx context.Context, addr string, o Options) (*Client, error) {
 	plain := o.Dial == nil
 	o.defaults()
@@ -84,7 +85,7 @@ func Dial(ctx context.Context, addr string, o Options) (*Client, error) {
 	if err := o.Validate(); err != nil {
 		return nil, err
 	}
-	nodes, err := newAddresses(addr)
+	nodes, err := newAddresses(addr, o.First)
 	if err == nil && plain { // a custom Options.Dial may use any address format
 		err = nodes.check()
 	}
@@ -125,7 +126,6 @@ func newClient(nodes addresses, o Options) *Client {
 
 // start launches the goroutine that serves the first connection l and later reconnects.
 func (c *Client) start(l *link) {
-	c.nodes.shuffle()
 	c.user, c.mu.restored = l.welcome.User, make(map[string]*Stream)
 	for _, key := range l.welcome.Streams {
 		c.mu.restored[key] = &Stream{client: c, key: key}

@@ -66,7 +66,8 @@
 //	I3  A call that was sent and then abandoned (its context ended) stays in the window
 //	    until its reply arrives or the connection ends, so the server's limit on
 //	    outstanding requests is never exceeded.
-//	I4  No goroutine outlives Close, unless it is running an application callback.
+//	I4  No goroutine outlives Close, unless it is running an application callback or closing
+//	    the connection of a cancelled attempt.
 //
 // # Concurrency
 //

@@ -32,6 +32,8 @@ const loginBytesMax = 16 << 10
 
 // logIn exchanges an e-mail address and password for a login token.
 func logIn(ctx context.Context, addr string, o *Options) (token Credential, err error) {
+	ctx, cancel := context.WithTimeout(ctx, o.HelloIn)
+	defer cancel()
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost,
 		loginURL+"?game_version="+url.QueryEscape(o.GameVersion),
 		strings.NewReader(o.Credential.secret))

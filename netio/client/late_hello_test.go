@@ -1,8 +1,6 @@
 package client
 
 import (
-	"context"
-	"net"
 	"testing"
 	"time"
 
@@ -26,6 +24,7 @@ func TestSessionTakenByALateHello(t *testing.T) {
 				t.Errorf("connection %d shows %v", c.number, h.Resume)
 			}
 			if c.number == given {
+				c.Close() // like a timeout, this leaves the hello's outcome unknown
 				return
 			}
 			c.welcome(f, wire.Welcome{Session: 1, Resumed: c.number > 1,
@@ -45,16 +44,8 @@ func TestSessionTakenByALateHello(t *testing.T) {
 			}
 		},
 	}
-	dials := 0
-	dial := func(ctx context.Context, addr string) (net.Conn, error) {
-		conn, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
-		if dials++; err == nil && dials == given {
-			err = conn.SetReadDeadline(time.Unix(1, 0)) // a short HelloIn would also apply to the other connections
-		}
-		return conn, err
-	}
 	c := connectWith(t, startScript(t, s),
-		Options{Credential: Custom("player-x"), Dial: dial, HelloIn: patience, PingEvery: time.Hour})
+		Options{Credential: Custom("player-x"), HelloIn: patience, PingEvery: time.Hour})
 	if err := submit(within(t), c); err != nil {
 		t.Errorf("replaced by its own: %v", err)
 	}

@@ -6,7 +6,6 @@ import (
 	"net"
 	"time"
 
-	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/maintenance"
 	"github.com/thronggrid/throng/grid/pack"
@@ -14,9 +13,10 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// link is a connection that has completed the handshake.
+// link is a connection to a node.
 type link struct {
 	conn    net.Conn
+	addr    string     // host:port; after a move, it may not be in the list
 	shown   Credential // the credential sent in hello; a token for e-mail logins
 	welcome wire.Welcome
 	in      []byte // receive buffer; in[:used] is consumed
@@ -33,36 +33,72 @@ type refusal struct{ error }
 
 func (r refusal) Unwrap() error { return r.error }
 
-// dial connects and performs the handshake, resuming a session if resume is set. The error is a
-// *fault.Error, possibly wrapped in refusal or unanswered.
-func dial(
-	ctx context.Context, addr string, o *Options, resume *wire.ResumeToken,
-) (*link, error) {
+// open connects to addr, and returns when the node has answered a ping. A hung node still accepts
+// connections, and would serve a hello when it wakes up.
+func open(ctx context.Context, addr string, o *Options) (*link, error) {
 	ctx, cancel := context.WithTimeout(ctx, o.HelloIn)
 	defer cancel()
-	if o.Credential.provider == account.Email {
-		token, err := logIn(ctx, addr, o)
-		if err != nil {
-			return nil, err
-		}
-		shows := *o
-		shows.Credential, o = token, &shows
+	l, err := openLink(ctx, addr, o)
+	if err != nil {
+		return nil, err
 	}
+	err = l.within(ctx, l.probe)
+	if l.goodbye != nil && l.goodbye.Reason == wire.HelloExpected {
+		return openLink(ctx, addr, o) // a node of 0.7.0 refuses the ping, so it is running too
+	}
+	if err != nil {
+		return nil, err
+	}
+	return l, nil
+}
+
+func openLink(ctx context.Context, addr string, o *Options) (*link, error) {
 	conn, err := o.Dial(ctx, addr)
 	if err != nil {
 		return nil, retryable(fault.New(fault.Unavailable, "connect: %v", err))
 	}
-	stop := context.AfterFunc(ctx, func() { conn.SetDeadline(time.Unix(1, 0)) })
-	l := &link{conn: conn, shown: o.Credential}
-	err = l.hello(o, resume)
+	return &link{conn: conn, addr: addr}, nil
+}
+
+// within runs a step of the handshake until ctx ends. It closes the link if the step fails.
+func (l *link) within(ctx context.Context, step func() error) error {
+	stop := context.AfterFunc(ctx, func() { l.conn.SetDeadline(time.Unix(1, 0)) })
+	err := step()
 	if !stop() && err == nil {
-		err = retryable(fault.New(fault.Unavailable, "connect to %s: %v", addr, ctx.Err()))
+		err = retryable(fault.New(fault.Unavailable, "connect to %s: %v", l.addr, ctx.Err()))
 	}
 	if err != nil {
-		conn.Close()
-		return nil, err
+		l.conn.Close()
 	}
-	return l, nil
+	return err
+}
+
+// probe sends a ping and waits for its reply.
+func (l *link) probe() error {
+	b := wire.End(append(wire.Begin(nil, wire.KindPing, 0, 0), wire.EmptyArray), 0)
+	if _, err := l.conn.Write(b); err != nil {
+		return retryable(fault.New(fault.Unavailable, "send a ping: %v", err))
+	}
+	for {
+		f, err := l.nextFrame()
+		switch {
+		case err != nil:
+			return err
+		case f.Kind == wire.KindGoodbye:
+			return l.goodbyeReply(new(pack.NewCursor(f.Body)))
+		case f.Kind == wire.KindPing && f.Flags == wire.Reply:
+			return nil
+		}
+	}
+}
+
+// greet performs the handshake, resuming a session if resume is set. The error is a *fault.Error,
+// possibly wrapped in refusal or unanswered.
+func (l *link) greet(ctx context.Context, o *Options, resume *wire.ResumeToken) error {
+	ctx, cancel := context.WithTimeout(ctx, o.HelloIn)
+	defer cancel()
+	l.shown = o.Credential
+	return l.within(ctx, func() error { return l.hello(o, resume) })
 }
 
 func retryable(e *fault.Error) *fault.Error {
@@ -81,22 +117,33 @@ func (l *link) hello(o *Options, resume *wire.ResumeToken) error {
 		return retryable(fault.New(fault.Unavailable, "send hello: %v", err))
 	}
 	for {
+		f, err := l.nextFrame()
+		if errors.As(err, new(refusal)) {
+			return err
+		} else if err != nil {
+			return unanswered{err}
+		}
+		if done, err := l.helloReply(f); done || err != nil {
+			return err
+		}
+	}
+}
+
+// nextFrame waits for a frame of the handshake. It is valid until the next read.
+func (l *link) nextFrame() (wire.Frame, error) {
+	for {
 		f, size, err := wire.Next(l.rest(), wire.ReplyBytesMax)
 		if err != nil {
-			return refusal{fault.New(fault.Internal,
+			return f, refusal{fault.New(fault.Internal,
 				"the server does not speak this protocol: %v"+wrongPortHint, err)}
 		}
-		if size > len(l.rest()) {
-			if err := l.fill(); err != nil {
-				return unanswered{retryable(fault.New(fault.Unavailable,
-					"wait for the answer to hello: %v"+wrongPortHint, err))}
-			}
-			continue
+		if size <= len(l.rest()) {
+			l.used += size
+			return f, nil
 		}
-		done, err := l.helloReply(f)
-		l.used += size
-		if done || err != nil {
-			return err
+		if err := l.fill(); err != nil {
+			return f, retryable(fault.New(fault.Unavailable,
+				"wait for the server's answer: %v"+wrongPortHint, err))
 		}
 	}
 }
@@ -133,6 +180,7 @@ func (l *link) goodbyeReply(in *pack.Cursor) error {
 	if err := g.Decode(in); err != nil {
 		return retryable(fault.New(fault.Unavailable, "the server closed the connection: %v", err))
 	}
+	l.goodbye = &g
 	return goodbyeError(&g)
 }
 

@@ -110,7 +110,7 @@ func (c *Client) enterWith(
 ) (*link, error) {
 	o := c.options
 	o.Credential, o.reconnecting = credential, c.user != grid.ID{}
-	l, err := c.nodes.dial(ctx, &o, resume)
+	l, err := c.nodes.dial(ctx, &o, resume, c.stagger())
 	if err != nil {
 		return nil, err
 	}

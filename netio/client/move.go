@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"net/url"
 	"time"
 
 	"github.com/thronggrid/throng/grid/fault"
@@ -38,8 +39,11 @@ type move struct {
 // onMove starts to follow an offer. The caller holds mu.
 func (c *Client) onMove(in *pack.Cursor) {
 	in.Array()
-	url := string(in.String())
-	if in.Err() != nil || !c.options.canMove || c.mu.move != nil || c.mu.rejoining > 0 {
+	target, err := url.Parse(string(in.String()))
+	if err != nil || in.Err() != nil {
+		return
+	}
+	if !c.options.canMove || c.mu.move != nil || c.mu.rejoining > 0 {
 		return
 	}
 	ctx, cancel := context.WithCancel(c.life)
@@ -50,7 +54,7 @@ func (c *Client) onMove(in *pack.Cursor) {
 	go func() {
 		defer close(m.done)
 		defer cancel()
-		next, inDoubt := c.dialMove(ctx, m, url, &token)
+		next, inDoubt := c.dialMove(ctx, m, target, &token)
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		m.next = next
@@ -68,11 +72,11 @@ func (c *Client) onMove(in *pack.Cursor) {
 
 // dialMove returns the new link, or nil. It also reports whether the session may have moved.
 func (c *Client) dialMove(
-	ctx context.Context, m *move, url string, token *wire.ResumeToken,
+	ctx context.Context, m *move, target *url.URL, token *wire.ResumeToken,
 ) (next *link, inDoubt bool) {
 	dialing, cancel := context.WithTimeout(ctx, c.options.HelloIn)
 	defer cancel()
-	conn, err := dialWebSocket(dialing, url, m.secure)
+	conn, err := dialWebSocket(dialing, target, m.secure)
 	if err != nil {
 		return nil, false
 	}
@@ -86,7 +90,7 @@ func (c *Client) dialMove(
 	o := c.options
 	o.Credential = Credential{}
 	o.moves = true
-	next = &link{conn: conn, moved: true}
+	next = &link{conn: conn, addr: hostOf(target), moved: true}
 	err = next.hello(&o, token)
 	if stop() && err == nil {
 		return next, true

@@ -72,7 +72,7 @@ type Options struct {
 	NewCredential func(context.Context) (Credential, error)
 	Agent         string        // names the program, at most 128 bytes; default "throng-go"
 	Nonce         []byte        // the namespace of the request ids; default: 16 random bytes
-	HelloIn       time.Duration // timeout for connecting and the handshake; default 5 s
+	HelloIn       time.Duration // timeout for connecting, and again for logging in; default 5 s
 	// PingEvery is the idle time before a ping, and the ping timeout; default 10 s. In a match,
 	// both are a fifth of it, but are not shortened below 2 s.
 	PingEvery  time.Duration
@@ -105,8 +105,13 @@ type Options struct {
 	// GameVersion is the version of the game's build, such as "1.4.2". An operator can refuse older
 	// builds.
 	GameVersion string
-	// Dial opens a connection to addr, for example through a proxy. The default is plain TCP.
-	// With a Dial of its own, the client does not move to the node of its match.
+	// First is one of the addresses, to which the first connection goes unless that fails. It suits
+	// a backend that runs beside a node, or a load test. Leave it empty in a game, so that the
+	// players spread over the nodes.
+	First string
+	// Dial opens a connection to addr, for example through a proxy. The default is plain TCP. It
+	// may be called concurrently. With a Dial of its own, the client does not move to the node of
+	// its match.
 	Dial func(ctx context.Context, addr string) (net.Conn, error)
 	// TLS enables TLS if set. new(tls.Config) is enough for a certificate that the system trusts.
 	TLS *tls.Config

@@ -14,11 +14,14 @@ import (
 	"github.com/thronggrid/throng/netio/wire"
 )
 
-// deaf is a connection that discards the server's first reply and then closes.
+// deaf is a connection that discards the server's reply to hello and then closes.
 type deaf struct{ net.Conn }
 
 func (d deaf) Read(b []byte) (int, error) {
-	d.Conn.Read(b)
+	n, err := d.Conn.Read(b)
+	if f, _, _ := wire.Next(b[:n], wire.ReplyBytesMax); f.Kind == wire.KindPing {
+		return n, err // the node's answer before hello
+	}
 	d.Close()
 	return 0, errors.New("the answer is lost")
 }

@@ -267,7 +267,7 @@ func (c *Client) redial(last *link) (*link, error) {
 			pause = max(pause, g.After)
 		}
 	}
-	c.nodes.advance()
+	c.nodes.putLast(last.addr)
 	defer c.expireInBackground()()
 	for {
 		// Once Close has begun, make one last attempt without waiting.

@@ -23,14 +23,15 @@ type script struct {
 	hello func(c *scripted, f wire.Frame) // if nil, every hello is accepted
 	deaf  bool                            // ignore requests to end the session
 
-	mu    sync.Mutex
-	conns []net.Conn
+	mu     sync.Mutex
+	conns  []net.Conn
+	hellos int
 }
 
 // scripted is one connection to the fake server.
 type scripted struct {
 	net.Conn
-	number int // 1 for the first connection, 2 for the second, and so on
+	number int // 1 for the first connection that says hello, 2 for the second, and so on
 	frames int // frames served on this connection, excluding hello
 	seq    uint64
 	low    uint64
@@ -68,7 +69,7 @@ func (s *script) accept() {
 		}
 		s.mu.Lock()
 		s.conns = append(s.conns, c)
-		k := &scripted{Conn: c, number: len(s.conns)}
+		k := &scripted{Conn: c}
 		s.mu.Unlock()
 		s.wg.Go(func() { s.read(k) })
 	}
@@ -79,7 +80,15 @@ func (s *script) read(c *scripted) {
 	l := &link{conn: c}
 	for l.fill() == nil {
 		l.frames(func(f wire.Frame) {
+			if f.Kind == wire.KindHello {
+				s.mu.Lock()
+				s.hellos++
+				c.number = s.hellos
+				s.mu.Unlock()
+			}
 			switch {
+			case f.Kind == wire.KindPing && c.number == 0:
+				c.reply(f, []byte{wire.EmptyArray})
 			case f.Kind == wire.KindHello && s.hello == nil:
 				c.welcome(f, wire.Welcome{})
 			case f.Kind == wire.KindHello:

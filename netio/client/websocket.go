@@ -25,21 +25,15 @@ type webSocket struct {
 }
 
 // dialWebSocket connects to a ws or wss URL. With a TLS configuration, it refuses plain text.
-func dialWebSocket(ctx context.Context, address string, secure *tls.Config) (net.Conn, error) {
-	u, err := url.Parse(address)
-	if err != nil {
-		return nil, err
-	}
+func dialWebSocket(ctx context.Context, u *url.URL, secure *tls.Config) (net.Conn, error) {
 	dial := dialTCP
-	port := "80"
 	switch {
 	case u.Scheme == "wss":
 		dial = overTLS(dial, cmp.Or(secure, new(tls.Config)))
-		port = "443"
 	case u.Scheme != "ws" || secure != nil:
-		return nil, fmt.Errorf("will not connect to %q", address)
+		return nil, fmt.Errorf("will not connect to %q", u)
 	}
-	conn, err := dial(ctx, net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), port)))
+	conn, err := dial(ctx, hostOf(u))
 	if err != nil {
 		return nil, err
 	}

@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"io"
 	"net"
+	"net/url"
 	"strings"
 	"testing"
 	"testing/iotest"
@@ -21,7 +22,7 @@ func TestMoveNeverLeavesTLS(t *testing.T) {
 	listener.Close()
 	afterMoveToTLS := tlsOf(&webSocket{Conn: new(tls.Conn)})
 	for scheme, secure := range map[string]*tls.Config{"ws": afterMoveToTLS, "http": nil} {
-		_, err := dialWebSocket(t.Context(), scheme+"://"+listener.Addr().String(), secure)
+		_, err := dialWebSocket(t.Context(), &url.URL{Scheme: scheme, Host: listener.Addr().String()}, secure)
 		if err == nil || !strings.Contains(err.Error(), "will not connect") {
 			t.Errorf("%s: %v", scheme, err)
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -84,7 +85,7 @@ func (s *sessions) play(ctx context.Context) error {
 	defer cancel()
 	number := int(s.started.Add(1))
 	x := &session{login: fmt.Sprint("newcomer-", number)}
-	cluster := process.Throng{Addr: process.Prefer(s.addrs, number)}
+	cluster := process.Throng{Addr: strings.Join(s.addrs, ",")}
 	c, err := cluster.Dial(ctx, client.Options{Credential: client.Custom(x.login)})
 	if err != nil {
 		return err

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"strings"
 	"sync"
 	"time"
 
@@ -74,7 +75,8 @@ func (c *Crowd) Open(
 	if id != Backend {
 		o.Credential = client.Custom(id)
 	}
-	server := process.Throng{Addr: process.Prefer(c.addrs, node), TLS: c.tls, Key: c.serverKey}
+	o.First = c.addrs[node%len(c.addrs)]
+	server := process.Throng{Addr: strings.Join(c.addrs, ","), TLS: c.tls, Key: c.serverKey}
 	x, err := server.Dial(ctx, o)
 	for i := 0; err != nil && i < c.Retries && ctx.Err() == nil; i++ {
 		process.Pause(ctx, o.BackoffMax)

@@ -220,6 +220,7 @@ func (c *moveCluster) dial(t *testing.T, first int, o client.Options) *movePlaye
 	o.Credential = client.Custom(fmt.Sprintf("player-%d", c.players.Add(1)))
 	o.Disconnected = func(*client.Client, error) { p.disconnects.Add(1) }
 	o.PingEvery = program.Patience
+	o.First = addrs[0]
 	var err error
 	p.Client, err = program.Dial(t.Context(), strings.Join(addrs, ","), o)
 	program.Must(t, err)

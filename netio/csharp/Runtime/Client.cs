@@ -34,8 +34,8 @@ namespace Throng
         public Purchases Purchases { get; }
 
         /// <summary>
-        /// Logs a player in. It tries each of a cluster's addresses once, and fails if none works. From then on, the
-        /// client
+        /// Logs a player in. It tries a cluster's addresses in random order, and fails if none works. From then on,
+        /// the client
         /// reconnects by itself until it is closed.
         /// </summary>
         /// <param name="addresses">A comma-separated list, such as "tcp://127.0.0.1:7400". The schemes are tcp, tls, ws

@@ -1,6 +1,5 @@
 #nullable enable
 using System;
-using System.Collections.Generic;
 using System.Linq;
 using System.Security.Cryptography;
 using System.Threading;
@@ -18,10 +17,11 @@ namespace Throng
         /// <summary>A connection that lasts this long resets the backoff.</summary>
         private const double StableAfter = 2000;
         private const int LateHellosMax = 8;
-        private const string Hint =
-            " (is the server running, is this its client port, and is tls:// or wss:// used only if it has TLS?)";
+        /// <summary>
+        /// After a login that took longer, the client dials again, because a node waits only briefly for hello.
+        /// </summary>
+        private const double LoginTimeMax = 3000;
 
-        private readonly List<Uri> _addresses; // the current one is first
         private readonly double _patience;
         private readonly byte[] _nonce = new byte[16];
         private readonly CancellationTokenSource _closed = new();
@@ -38,10 +38,11 @@ namespace Throng
             if (options.Timeout <= TimeSpan.Zero || options.Timeout.TotalMinutes > 5)
                 throw ThrongException.Invalid("Timeout must be positive and at most five minutes");
             if (options.Patience <= TimeSpan.Zero) throw ThrongException.Invalid("Patience must be positive");
-            _addresses = addresses.Split(',').Select(text => ParseAddress(text.Trim())).ToList();
-            (Options, _patience, Address) = (options, options.Patience.TotalMilliseconds, _addresses[0]);
+            Options = options;
+            _patience = options.Patience.TotalMilliseconds;
             RandomNumberGenerator.Fill(_nonce);
             Loop = new Loop(options.Context ?? SynchronizationContext.Current);
+            Dialer = new Dialer(this, addresses);
             Requests = new Requests(Loop, options.Timeout.TotalMilliseconds);
             Credentials = new Credentials(this, login, options);
             _resume = (Saved = SavedSession.Decode(options.SessionStore?.Load()))?.Resume;
@@ -56,22 +57,16 @@ namespace Throng
         public void Measure() => _link?.Measure();
         public Options Options { get; }
         public Loop Loop { get; }
+        public Dialer Dialer { get; }
         public Requests Requests { get; }
         public Credentials Credentials { get; }
         public Client Client { get; set; } = null!;
         public ConnectionState State { get; private set; } = ConnectionState.Reconnecting;
         /// <summary>The latest welcome.</summary>
         public Welcome? Welcome { get; private set; }
-        public Uri Address { get; private set; }
+        public Uri Address => Dialer.First;
         public CancellationToken Closed => _closed.Token;
-
-        private static Uri ParseAddress(string text)
-        {
-            var full = text.Split("://")[0] is "http" or "https" ? $"ws{text[4..]}" : text;
-            if (Uri.TryCreate(full.Contains("://") ? full : $"tcp://{full}", UriKind.Absolute, out var uri) &&
-                uri is { Scheme: "tcp" or "tls" or "ws" or "wss", Port: > 0 }) return uri;
-            throw ThrongException.Invalid($"\"{text}\" is not a server's address, such as \"tcp://127.0.0.1:7400\"");
-        }
+        private bool Playing => Client.Streams.Values.Any(static stream => stream is Match);
 
         /// <summary>
         /// Connects, and reconnects until the connection is closed. At first it tries each address only once.
@@ -79,26 +74,22 @@ namespace Throng
         public async Task Run()
         {
             _ = Watch();
-            var failures = new List<string>();
             for (var attempts = 0; State != ConnectionState.Closed; attempts++)
             {
-                Address = _addresses[0];
-                var error = await Attempt();
-                if (State == ConnectionState.Connected && Loop.Now - _welcomedAt > StableAfter) attempts = 0;
+                ThrongException error;
+                try { error = await Round(); }
+                catch (Exception e) { error = ErrorOf(e); }
+                if (State != ConnectionState.Connected) attempts += Dialer.Count - 1;
+                else if (Loop.Now - _welcomedAt > StableAfter) attempts = 0;
+                Dialer.EndRound();
                 Requests.Detach();
-                if (Welcome == null) failures.Add($"{Address.Authority}: {error.Message}");
-                if (!error.Transient && !ReplacedByLateHello(error)) Close(error);
-                else if (Welcome != null) await Pause(error, attempts);
-                else if (error.Reason == Reasons.GameClosed) Close(error);
-                else if (failures.Count == _addresses.Count)
-                {
-                    var hint = _link?.Stage == Stage.Rejected ? "" : Hint;
-                    Close(error.With($"cannot connect to {string.Join("; ", failures)}{hint}", false));
-                }
-                _addresses.Add(_addresses[0]);
-                _addresses.RemoveAt(0);
+                if (Welcome != null && (error.Transient || ReplacedByLateHello(error))) await Pause(error, attempts);
+                else Close(error);
             }
         }
+
+        private static ThrongException ErrorOf(Exception e) =>
+            e as ThrongException ?? new(ErrorCode.Internal, e.Message, e);
 
         /// <summary>Fails all requests with the reason.</summary>
         public void Close(ThrongException reason)
@@ -108,6 +99,7 @@ namespace Throng
             _closed.Cancel();
             Requests.Close(reason);
             _move?.Abandon();
+            Dialer.Abandon();
             _link?.End(reason);
             _backoff.Ring();
             Client.Changed(State, reason);
@@ -125,9 +117,10 @@ namespace Throng
             while (State != ConnectionState.Closed)
             {
                 await Task.Delay((int)Math.Clamp(_patience / 4, 1, 250));
-                _link?.Tick(Client.Streams.Values.Any(static stream => stream is Match),
+                _link?.Tick(Playing,
                     Client.Searches.Tickets.Length > 0 || Client.Streams.Values.Any(static stream => stream is Party));
                 _move?.Tick();
+                Dialer.Tick();
                 Client.Departures.Tick();
                 foreach (var stream in Client.Streams.Values) stream.Tick();
                 Requests.Flush();
@@ -141,30 +134,43 @@ namespace Throng
             var closed = error.Reason == Reasons.GameClosed;
             if (closed) Client.Refused(error.Message);
             // A node's delay concerns only that node, so it applies once no untried address is left.
-            var asked = closed || attempts + 1 >= _addresses.Count ? error.RetryAfter.TotalMilliseconds : 0;
-            var backoff = Math.Min(BackoffMin * Math.Pow(2, attempts / _addresses.Count), BackoffMax);
+            var asked = closed || attempts + 1 >= Dialer.Count ? error.RetryAfter.TotalMilliseconds : 0;
+            var backoff = Math.Min(BackoffMin * Math.Pow(2, attempts / Dialer.Count), BackoffMax);
             return _backoff.Wait(asked + Loop.Jitter(backoff));
         }
 
-        /// <summary>Runs one connection to the current address, and returns the reason for its end.</summary>
-        private async Task<ThrongException> Attempt()
+        /// <summary>
+        /// Runs one connection to the first node that lets the client in, and returns the reason for its end.
+        /// </summary>
+        private async Task<ThrongException> Round()
         {
-            try
+            for (var renewed = false; ;)
             {
-                var error = await Dial();
-                var rejected = error.Code == ErrorCode.Unauthenticated && _link?.Stage == Stage.Rejected;
-                return rejected && await Credentials.Renew() ? await Dial() : error;
+                var link = _link = await Dialer.Next(Playing);
+                try
+                {
+                    var began = Loop.Now;
+                    var (provider, credential) = await Credentials.Current();
+                    if (Loop.Now - began > LoginTimeMax) continue;
+                    var error = await Greet(link, provider, credential);
+                    if (link.Stage == Stage.Welcomed) return error;
+                    var rejected = error.Code == ErrorCode.Unauthenticated && link.Stage == Stage.Rejected;
+                    if (!rejected || renewed || !await Credentials.Renew()) throw error;
+                    renewed = true;
+                }
+                catch (Exception e) when (!Dialer.IsFinal(ErrorOf(e))) { Dialer.Fail(link, ErrorOf(e)); }
+                finally { link.End(ThrongException.Unavailable("the link was not used")); }
             }
-            catch (Exception e) { return e as ThrongException ?? new(ErrorCode.Internal, e.Message, e); }
         }
 
-        private async Task<ThrongException> Dial()
+        /// <summary>Sends the hello, and returns the reason for the connection's end.</summary>
+        private async Task<ThrongException> Greet(Link link, string provider, string credential)
         {
-            var ((provider, credential), resume) = (await Credentials.Current(), _resume);
             Closed.ThrowIfCancellationRequested();
-            var link = _link = new Link(this, Address, _patience);
-            var moving = Move.IsPossible(Address, Options) ? Moving.IfOffered : Moving.Never;
-            link.Start(
+            if (link.Reason != null) return link.Reason;
+            var resume = _resume;
+            var moving = Move.IsPossible(link.Address, Options) ? Moving.IfOffered : Moving.Never;
+            link.Greet(
                 Frames.HelloFrame(provider, credential, _nonce, resume, Welcome != null, Options.GameVersion, moving));
             var error = await EndOf(link);
             if (link.Stage == Stage.SentHello && resume != null) ExpectLateHello(resume);
@@ -189,15 +195,16 @@ namespace Throng
             var target = Move.Target(old.Address, offer.String());
             if (busy || !old.Open || target == null || !Move.IsPossible(Address, Options)) return;
             var hello = Frames.HelloFrame("", "", _nonce, _resume, reconnects: true, Options.GameVersion, Moving.Now);
-            var next = new Link(this, target, _patience);
+            var next = new Link(this, target, Purpose.Move);
             _move = new Move(this, old, next, hello);
-            next.Start(hello: null);
+            next.Start();
         }
 
         /// <summary>Continues the session on a link, whose frames follow.</summary>
         public void Moved(Link link, Welcome welcome)
         {
             _link = link;
+            Dialer.Moved(link.Address);
             Requests.Attach(link, welcome);
             link.Ping(_patience); // tells the new node how closely to watch this client
             Requests.Resume();
@@ -229,12 +236,6 @@ namespace Throng
         {
             if (welcome.User != (Welcome ?? welcome).User)
                 throw new ThrongException(ErrorCode.PermissionDenied, "the new credential belongs to another player");
-            // Shuffle the other addresses, or all players of a failed node would move to the same node.
-            for (var i = _addresses.Count - 1; Welcome == null && i > 1; i--)
-            {
-                var j = 1 + Loop.Pick(i);
-                (_addresses[i], _addresses[j]) = (_addresses[j], _addresses[i]);
-            }
             (Welcome, _welcomedAt, _resume, State) = (welcome, Loop.Now, welcome.Resume, ConnectionState.Connected);
             Requests.Attach(link, welcome);
             link.Ping(_patience); // confirms that the new resume token has arrived

@@ -148,6 +148,7 @@ namespace Throng
             catch (Exception e) when (e is not ThrongException)
             {
                 if (cancel.IsCancellationRequested) throw new RequestCanceledException(true, cancel);
+                _connection.Dialer.Unanswered(address);
                 var message = $"the HTTP request failed: {e.GetBaseException().Message}";
                 throw ThrongException.Unavailable(message, e).With(message, outcomeUnknown: true);
             }

@@ -12,7 +12,9 @@ namespace Throng
         public const int Hello = 0x0001, Goodbye = 0x0002, Ping = 0x0003, Missed = 0x0004, Move = 0x0006;
         public const int Follow = 0x0303, Unfollow = 0x0304, MatchSend = 0x0C01;
         public const int Reply = 1, Error = 2, NoReply = 4;
-        public const int HeaderBytes = 12, BytesMax = 16 << 20, Maintenance = 1008, Outdated = 2007, SessionEnded = 2005, SessionReplaced = 2006;
+        public const int HeaderBytes = 12, BytesMax = 16 << 20;
+        public const int Maintenance = 1008, HelloExpected = 2001, SessionEnded = 2005, SessionReplaced = 2006,
+            Outdated = 2007;
         public const int Moved = 1009;
         private const int Version = 1;
 

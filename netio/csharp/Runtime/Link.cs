@@ -7,7 +7,13 @@ using System.Threading.Tasks;
 namespace Throng
 {
     /// <summary>How far a link's handshake got.</summary>
-    internal enum Stage { Opening, Opened, SentHello, Rejected, Welcomed }
+    internal enum Stage { Opening, Probing, Opened, SentHello, Rejected, Welcomed }
+
+    /// <summary>
+    /// What a link does first. A probe counts as opened only once the node has answered a ping. A link for a move calls
+    /// its connection only after Release.
+    /// </summary>
+    internal enum Purpose { Probe, Hello, Move }
 
     /// <summary>One socket, from its hello to its end.</summary>
     internal sealed class Link
@@ -48,16 +54,19 @@ namespace Throng
         private int _drains; // unanswered DrainPings
         private bool _keeps; // the frames after a move's welcome wait for Release
 
-        public Link(Connection connection, Uri address, double patience)
+        public Link(Connection connection, Uri address, Purpose purpose)
         {
             _connection = connection;
             _loop = connection.Loop;
-            _patience = patience;
-            _deadline = _loop.Now + patience;
+            _patience = connection.Options.Patience.TotalMilliseconds;
+            _deadline = _loop.Now + _patience;
+            _keeps = purpose == Purpose.Move;
             Address = address;
+            Purpose = purpose;
         }
 
         public Uri Address { get; }
+        public Purpose Purpose { get; }
         /// <summary>Called after the socket has opened, after data has been handled, and at the end.</summary>
         public Action? Changed { get; set; }
         public Welcome? Welcome { get; private set; }
@@ -79,19 +88,25 @@ namespace Throng
         private bool Ended => _stop.IsCancellationRequested;
         private bool Keeping => _keeps && Welcome != null;
 
-        /// <summary>
-        /// Connects. Without a hello, the link is for a move: it waits for Greet, and calls its connection only after
-        /// Release.
-        /// </summary>
-        public void Start(byte[]? hello)
+        public void Start() => _ = Serve();
+
+        private void Probe()
         {
-            _keeps = hello == null;
-            _ = Serve(hello);
+            Stage = Stage.Probing;
+            Send(_ping.Begin(Frames.Ping, 0, 0).Array(0).End());
+        }
+
+        private void Opened()
+        {
+            Stage = Stage.Opened;
+            _deadline = double.MaxValue;
         }
 
         public void Greet(byte[] hello)
         {
             Stage = Stage.SentHello;
+            _deadline = _loop.Now + _patience;
+            _ticks = 0;
             Send(hello);
         }
 
@@ -118,15 +133,15 @@ namespace Throng
             Consume();
         }
 
-        private async Task Serve(byte[]? hello)
+        private async Task Serve()
         {
             try
             {
                 var transport = _transport = await Transports.Dial(Address, _connection.Options, _stop.Token);
                 _stop.Token.Register(transport.Dispose);
                 if (Ended) return;
-                Stage = Stage.Opened;
-                if (hello != null) Greet(hello);
+                if (Purpose == Purpose.Probe) Probe();
+                else Opened();
                 Changed?.Invoke();
                 try { await Task.Run(() => ReadAhead(transport)); }
                 finally { Consume(); } // the last frame may say why the connection has ended
@@ -202,7 +217,8 @@ namespace Throng
                 }
                 else _connection.Frame(kind, flags, id, body);
             }
-            else if (kind is Frames.Hello or Frames.Goodbye)
+            else if (Stage == Stage.Probing && kind == Frames.Ping && flags == Frames.Reply) Opened();
+            else if (kind == Frames.Goodbye || (kind == Frames.Hello && Stage == Stage.SentHello))
             {
                 Stage = Stage.Rejected;
                 if (Goodbye != null || (flags & Frames.Error) != 0) throw Goodbye ?? Frames.ReadError(body);
@@ -286,7 +302,8 @@ namespace Throng
             if (_heard) (_received, _heard) = (_loop.Now, false);
             // After a pause, a timer can fire before waiting data is read. So one late tick proves nothing.
             if (++_ticks > 1 && _loop.Now > _deadline) End(ThrongException.Unavailable("the server does not answer"));
-            else if (_deadline == double.MaxValue && _loop.Now - _received >= SilenceMax) Ping(SilenceMax);
+            // An earlier ping with a longer limit must not delay the detection.
+            else if (_loop.Now - _received >= SilenceMax && _deadline > _loop.Now + SilenceMax) Ping(SilenceMax);
         }
 
         private void NotePause()

@@ -53,8 +53,7 @@ export async function runCrowd(plan: Plan, port: MessagePort): Promise<void> {
   }
 
   async function open(n: number): Promise<Client> {
-    const nodes = plan.nodes.map((_, i) => plan.nodes[(n + i) % plan.nodes.length]!);
-    const client = await connect(nodes, { ...(await login(n)), resume: false, signal });
+    const client = await connect(plan.nodes, { ...(await login(n)), resume: false, signal });
     const { requests } = client.core.connection;
     const send = requests.send.bind(requests);
     requests.send = (op, request, options, lane, internal) => {

@@ -1,4 +1,5 @@
-import { toWebSocket, type Options, type State } from "./connection.ts";
+import type { Options, State } from "./connection.ts";
+import { toWebSocket } from "./dialer.ts";
 import { invalid, ThrongError } from "./errors.ts";
 import { credentialOf, pathOf, type Identity, type Tokens } from "./login.ts";
 import { Match, matchType, namedMatchId, type MatchOf, type MatchOptions, type PlayOptions } from "./match.ts";
@@ -27,8 +28,8 @@ const OPTIONS =
 const CLOSE_WITHIN = 5000;
 
 /**
- * Logs a player in. It tries each of a cluster's addresses once, such as "ws://127.0.0.1:7400", and rejects if none
- * works. From then on, the client reconnects by itself until it is closed.
+ * Logs a player in. It tries a cluster's addresses, such as "ws://127.0.0.1:7400", in random order, and rejects if
+ * none works. From then on, the client reconnects by itself until it is closed.
  */
 export async function connect(addresses: string | readonly string[], options: Options): Promise<Client> {
   if (!addresses || !options) throw invalid('connect needs an address and a login, such as { device: "…" }');

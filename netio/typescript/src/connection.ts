@@ -1,6 +1,7 @@
-import { invalid, ThrongError, toError, transient } from "./errors.ts";
+import { Dialer, isFinal } from "./dialer.ts";
+import { invalid, ThrongError, toError, transient, unavailable } from "./errors.ts";
 import * as frames from "./frames.ts";
-import { Link, type Activity } from "./link.ts";
+import { Link, type Activity, type Purpose } from "./link.ts";
 import { Login, type Identity, type LoginOptions, type Tokens } from "./login.ts";
 import { mayFollow, Move } from "./move.ts";
 import type { Reader } from "./reader.ts";
@@ -43,7 +44,6 @@ export interface ConnectionHandler {
   error(error: ThrongError): void;
 }
 
-const HINT = " (is the server running, is this its client port, and is wss:// used if and only if it has TLS?)";
 const BACKOFF_MIN = 100;
 const BACKOFF_MAX = 5000;
 /** A connection that lasts this long resets the backoff. */
@@ -52,31 +52,19 @@ const STABLE_AFTER = 2000;
 const TIMEOUT_MAX = 300_000;
 const WAKE_PATIENCE = 3000;
 const LATE_HELLOS_MAX = 8;
-
-/** Returns an address as an HTTP URL, because React Native's URL class cannot take a WebSocket's apart. */
-function parseAddress(text: string): URL {
-  try {
-    const absolute = text.includes("://") ? text.replace(/^ws/i, "http") : `http://${text}`;
-    const url = text.startsWith("/") ? new URL(text, globalThis.location.href) : new URL(absolute);
-    if (/^https?:$/.test(url.protocol) && !url.hash) return url;
-  } catch {
-    // reported below
-  }
-  throw invalid(`${JSON.stringify(text)} is not a server's address, such as "ws://127.0.0.1:7400"`);
-}
-
-export const toWebSocket = (http: string): string => http.replace(/^http/, "ws");
+/** After a login that took longer, the client dials again, because a node waits only briefly for hello. */
+const LOGIN_TIME_MAX = 3000;
 
 /** Keeps a session connected to one of a cluster's nodes. */
 export class Connection {
   readonly requests: Requests;
   readonly login: Login;
+  readonly dialer: Dialer;
   state: State = "reconnecting";
   /** The latest welcome. */
   welcome?: frames.Welcome;
   roundTrip = 0;
 
-  private readonly addresses: URL[]; // the current one is first
   private readonly nonce = randomBytes(16);
   private readonly patience: number;
   private readonly closed = new AbortController();
@@ -96,17 +84,17 @@ export class Connection {
     const { timeout = 60_000, patience = 10_000 } = options;
     if (!(timeout > 0 && timeout <= TIMEOUT_MAX)) throw invalid(`timeout must be 1 to ${TIMEOUT_MAX} milliseconds`);
     if (!(patience > 0)) throw invalid("patience must be a positive number of milliseconds");
-    this.addresses = (typeof addresses === "string" ? addresses.split(",") : addresses).map((a) =>
-      parseAddress(a.trim()),
-    );
-    if (this.addresses.length === 0) throw invalid("the list of addresses is empty");
+    this.dialer = new Dialer(addresses, this.closed.signal, (url, purpose) => this.openLink(url, purpose));
     this.patience = patience;
     this.requests = new Requests(timeout, (error) => handler.error(error));
-    this.login = new Login(options, patience, this.closed.signal, (tokens) => handler.tokens(tokens));
+    this.login = new Login(options, patience, this.closed.signal, {
+      renewed: (tokens) => handler.tokens(tokens),
+      unanswered: (address) => this.dialer.unanswered(address),
+    });
   }
 
   get address(): URL {
-    return this.addresses[0]!;
+    return this.dialer.addresses[0]!;
   }
 
   /** True while the frames that arrived during a long pause are being read. */
@@ -121,20 +109,14 @@ export class Connection {
   /** Connects, and reconnects until the connection is closed. At first it tries each address only once. */
   async run(): Promise<void> {
     const stop = this.watch();
-    const failures: string[] = [];
     for (let attempts = 0; !this.closed.signal.aborted; attempts++) {
-      const error = await this.attempt().catch(toError);
-      if (this.state === "connected" && now() - this.welcomedAt > STABLE_AFTER) attempts = 0;
+      const error = await this.round().catch(toError);
+      if (this.state !== "connected") attempts += this.dialer.addresses.length - 1;
+      else if (now() - this.welcomedAt > STABLE_AFTER) attempts = 0;
+      this.dialer.endRound();
       this.requests.detach();
-      if (!transient(error) && !this.replacedByLateHello(error)) this.close(error, error);
-      else if (this.welcome) await this.pause(error, attempts);
-      else if (error.reason === "game.closed") this.close(error, error);
-      else if (failures.push(`${this.address.host}: ${error.message}`) === this.addresses.length) {
-        const message = `cannot connect to ${failures.join("; ")}${this.link?.stage === "rejected" ? "" : HINT}`;
-        const all = new ThrongError(error.code, message, { ...error, outcomeUnknown: false });
-        this.close(all, all);
-      }
-      this.addresses.push(this.addresses.shift()!);
+      if (this.welcome && (transient(error) || this.replacedByLateHello(error))) await this.pause(error, attempts);
+      else this.close(error, error);
     }
     stop();
   }
@@ -171,6 +153,7 @@ export class Connection {
   private tick(): void {
     this.link?.tick(this.handler.activity);
     this.move?.tick();
+    this.dialer.tick();
     this.handler.tick();
     this.requests.flush();
     if (this.state === "connected")
@@ -181,22 +164,40 @@ export class Connection {
     if (this.state === "connected") this.handler.changed((this.state = "reconnecting"), error);
     const closed = error.reason === "game.closed";
     if (closed) this.handler.refused(error.message);
-    const rounds = Math.floor(attempts / this.addresses.length);
+    const rounds = Math.floor(attempts / this.dialer.addresses.length);
     // A node's delay concerns only that node, so it applies once no untried address is left.
-    const asked = closed || attempts + 1 >= this.addresses.length ? error.retryAfter : 0;
+    const asked = closed || attempts + 1 >= this.dialer.addresses.length ? error.retryAfter : 0;
     await this.backoff.wait(asked + jitter(Math.min(BACKOFF_MIN * 2 ** rounds, BACKOFF_MAX)));
   }
 
-  /** Runs one connection to the current address, and returns the reason for its end. */
-  private async attempt(): Promise<ThrongError> {
-    const error = await this.dial();
-    const rejected = error.code === "UNAUTHENTICATED" && this.link?.stage === "rejected";
-    return rejected && (await this.login.renew(this.address)) ? this.dial() : error;
+  /** Runs one connection to the first node that lets the client in, and returns the reason for its end. */
+  private async round(): Promise<ThrongError> {
+    for (let renewed = false; ;) {
+      const link = await this.dialer.next(this.handler.activity === "playing");
+      this.link = link;
+      try {
+        const began = now();
+        const credential = await this.login.credential(this.address);
+        if (now() - began > LOGIN_TIME_MAX) continue;
+        const error = await this.greet(link, ...credential);
+        if (link.stage === "welcomed") return error;
+        const rejected = error.code === "UNAUTHENTICATED" && link.stage === "rejected";
+        if (!rejected || renewed || !(await this.login.renew(this.address))) throw error;
+        renewed = true;
+      } catch (cause) {
+        const error = toError(cause);
+        if (isFinal(error)) return error;
+        this.dialer.reject(link, error);
+      } finally {
+        link.end(unavailable("the link was not used"));
+      }
+    }
   }
 
-  private async dial(): Promise<ThrongError> {
-    const [provider, credential] = await this.login.credential(this.address);
+  /** Sends the hello, and returns the reason for the connection's end. */
+  private async greet(link: Link, provider: string, credential: string): Promise<ThrongError> {
     if (this.closed.signal.aborted) throw this.closed.signal.reason;
+    if (link.reason) return link.reason;
     const resume = this.resume ?? this.handler.saver.load(credential);
     const hello = frames.helloFrame({
       provider,
@@ -206,15 +207,14 @@ export class Connection {
       reconnects: !!this.welcome,
       gameVersion: this.login.options.gameVersion,
     });
-    const link = this.openLink(toWebSocket(this.address.href), hello);
-    this.link = link;
+    link.greet(hello);
     const error = await this.endOf(link);
     if (link.stage === "sent hello" && resume) this.expectLateHello(resume);
     return error;
   }
 
-  private openLink(url: string, hello?: Uint8Array<ArrayBuffer>): Link {
-    return new Link(url, new WebSocket(url, "throng.v1"), hello, this, this.patience);
+  private openLink(url: string, purpose: Purpose): Link {
+    return new Link(url, new WebSocket(url, "throng.v1"), purpose, this, this.patience);
   }
 
   /** Waits for the end of a link, and of the links to which the session moves from it. */
@@ -239,7 +239,7 @@ export class Connection {
       moves: true,
     });
     try {
-      this.move = new Move(old, this.openLink(url), hello, this, this.patience);
+      this.move = new Move(old, this.openLink(url, "move"), hello, this, this.patience);
     } catch {
       // The URL is malformed, or the browser forbids it. The server counts the offers that are not followed.
     }
@@ -248,6 +248,7 @@ export class Connection {
   /** @internal */
   moved(link: Link, welcome: frames.Welcome): void {
     this.link = link;
+    this.dialer.moved(link.url);
     this.requests.attach(link, welcome);
     link.ping(); // tells the new node how closely to watch this client
     this.requests.resume();
@@ -279,11 +280,6 @@ export class Connection {
   welcomed(link: Link, welcome: frames.Welcome): void {
     if (welcome.userId !== (this.welcome ?? welcome).userId) {
       return link.end(new ThrongError("PERMISSION_DENIED", "the new credential belongs to another player"));
-    }
-    if (!this.welcome) {
-      // Otherwise all players of a failed node would move to the same node.
-      const others = this.addresses.splice(1);
-      while (others.length > 0) this.addresses.push(...others.splice(Math.random() * others.length, 1));
     }
     this.welcome = welcome;
     this.welcomedAt = now();

@@ -20,6 +20,7 @@ export const NO_REPLY = 4;
 export const HEADER_BYTES = 12;
 export const FRAME_BYTES_MAX = 16 << 20;
 export const MOVED = 1009;
+export const HELLO_EXPECTED = 2001;
 export const SESSION_REPLACED = 2006;
 
 const VERSION = 1;

@@ -17,6 +17,12 @@ const MEASURE_EVERY = 2000;
 /** Other players depend on a player who is "playing" a real-time match, or "waiting" in a party or a search. */
 export type Activity = "idle" | "waiting" | "playing";
 
+/**
+ * What a link does first. A "probe" counts as opened only once the node has answered a ping. A link for a "move" calls
+ * its handler only after release.
+ */
+export type Purpose = "probe" | "hello" | "move";
+
 /** Receives a link's frames. It is called synchronously, so no frame overtakes the welcome. */
 export interface LinkHandler {
   roundTrip: number;
@@ -34,7 +40,7 @@ export class Link {
   /** Called after the socket has opened, after each message, and at the end. */
   changed?: () => void;
   /** How far the handshake got. */
-  stage: "opening" | "opened" | "sent hello" | "rejected" | "welcomed" = "opening";
+  stage: "opening" | "probing" | "opened" | "sent hello" | "rejected" | "welcomed" = "opening";
   /** Set when the server has said goodbye. It still answers requests, but reads no more. */
   goodbye?: ThrongError;
   /** True from a long pause in a match until the server has answered a ping. */
@@ -54,21 +60,20 @@ export class Link {
   private kept?: Uint8Array[]; // the messages after a move's welcome, until release
   private keptBytes = 0;
 
-  /** Without a hello, the link is for a move: it waits for greet, and calls its handler only after release. */
   constructor(
     readonly url: string,
     private readonly socket: WebSocket,
-    hello: Uint8Array<ArrayBuffer> | undefined,
+    readonly purpose: Purpose,
     private readonly handler: LinkHandler,
     private readonly patience: number,
   ) {
     this.deadline = now() + patience;
     this.ended = new Promise((resolve) => (this.finish = resolve));
     socket.binaryType = "arraybuffer";
-    if (!hello) this.kept = [];
+    if (purpose === "move") this.kept = [];
     socket.onopen = () => {
-      this.stage = "opened";
-      if (hello) this.greet(hello);
+      if (purpose === "probe") this.probe();
+      else this.opened();
       this.changed?.();
     };
     socket.onmessage = (event) => {
@@ -90,8 +95,20 @@ export class Link {
     return this.socket.bufferedAmount > BACKLOG_BYTES_MAX;
   }
 
+  private probe(): void {
+    this.stage = "probing";
+    this.socket.send(frames.frame(frames.PING, 0, 0, (w) => w.array(0)));
+  }
+
+  private opened(): void {
+    this.stage = "opened";
+    this.deadline = Infinity;
+  }
+
   greet(hello: Uint8Array<ArrayBuffer>): void {
     this.stage = "sent hello";
+    this.deadline = now() + this.patience;
+    this.ticks = 0;
     this.socket.send(hello);
   }
 
@@ -160,8 +177,9 @@ export class Link {
     if (this.heard) this.received = now();
     this.heard = false;
     // After a sleep, a timer can fire before waiting data is read. So one late tick proves nothing.
-    if (++this.ticks > 1 && now() > this.deadline) this.end(unavailable("the server does not answer"));
-    else if (this.deadline === Infinity && now() - this.received >= this.silenceMax) this.ping();
+    if (++this.ticks > 1 && now() > this.deadline) return this.end(unavailable("the server does not answer"));
+    // An earlier ping with a longer limit must not delay the detection.
+    if (now() - this.received >= this.silenceMax && this.deadline > now() + this.silenceMax) this.ping();
   }
 
   private notePause(): void {
@@ -223,7 +241,8 @@ export class Link {
         return this.end(this.goodbye);
       }
     } else if (this.stage !== "welcomed") {
-      if (kind !== frames.HELLO) return;
+      if (this.stage === "probing" && kind === frames.PING && flags === frames.REPLY) return this.opened();
+      if (this.stage !== "sent hello" || kind !== frames.HELLO) return;
       this.stage = "rejected";
       if (flags & frames.ERROR) return this.end(frames.readError(body));
       this.welcome = frames.readWelcome(body);

@@ -91,6 +91,13 @@ function lifeOf(token = ""): { life: number; age: number } {
   return { life: 1000 * (exp - iat), age: (Date.now() / 1000 - iat) / (exp - iat) };
 }
 
+/** Receives the events of a login. */
+export interface LoginHandler {
+  renewed(tokens: Tokens): void;
+  /** An HTTP call has ended without an answer. */
+  unanswered(address: URL): void;
+}
+
 /** Supplies the credential for each hello, and keeps the HTTP API's tokens fresh. */
 export class Login {
   tokens?: Tokens;
@@ -103,7 +110,7 @@ export class Login {
     readonly options: (Identity | Tokens) & LoginOptions,
     private readonly patience: number,
     private readonly closed: AbortSignal,
-    private readonly renewed: (tokens: Tokens) => void,
+    private readonly handler: LoginHandler,
   ) {
     if (!("token" in options)) return;
     this.tokens = { token: options.token, refreshToken: options.refreshToken };
@@ -165,7 +172,7 @@ export class Login {
     this.created ||= reply.created === true;
     this.tokens = { token: reply.token, refreshToken: reply.refreshToken as string };
     this.renewAfter(0.5);
-    this.renewed(this.tokens);
+    this.handler.renewed(this.tokens);
   }
 
   /** Calls the HTTP API as the player. */
@@ -200,6 +207,7 @@ export class Login {
       response = await fetch(url.href, request);
       text = await response.text();
     } catch (cause) {
+      this.handler.unanswered(address);
       const detail = String((cause as { cause?: Error }).cause ?? cause);
       const why = cause instanceof ThrongError ? cause : unavailable(`the HTTP request failed: ${detail}`);
       throw new ThrongError(why.code, why.message, { ...why, cause, outcomeUnknown: true });

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/bench/load"
-	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/internal/e2e/game"
 	"github.com/thronggrid/throng/cmd/internal/e2e/page"
@@ -167,8 +166,8 @@ func (o incident) call(p *client.Client, calls string) (reply string, err error)
 }
 
 func (o incident) dial(node int, id string) (*client.Client, error) {
-	p, err := client.Dial(o.Context(), process.Prefer(o.Addrs(), node),
-		client.Options{Credential: client.Custom(id), Patience: program.Patience})
+	p, err := client.Dial(o.Context(), strings.Join(o.Addrs(), ","),
+		client.Options{Credential: client.Custom(id), Patience: program.Patience, First: o.Addrs()[node%len(o.Nodes)]})
 	if err == nil {
 		o.Cleanup(func() { p.Close() })
 	}

@@ -3,6 +3,7 @@ package cluster_test
 import (
 	"flag"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -29,8 +30,8 @@ func TestGiftWhileANodeIsKilled(t *testing.T) {
 	c := program.StartCluster(t, program.Options{Database: postgres.Start(t).Empty(t),
 		Flags: []string{"--shards", "3"}})
 	dial := func(node int, as client.Credential) (*client.Client, error) {
-		return program.Dial(ctx, process.Prefer(c.Addrs(), node),
-			client.Options{Credential: as, Patience: program.Patience})
+		return program.Dial(ctx, strings.Join(c.Addrs(), ","),
+			client.Options{Credential: as, Patience: program.Patience, First: c.Addrs()[node%len(c.Nodes)]})
 	}
 	backend, err := dial(0, client.ServerKey(c.Key))
 	program.Must(t, err)

@@ -8,7 +8,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -118,8 +117,8 @@ func (c *localCluster) key() string {
 // dial connects to the given node, with the others as fallbacks.
 func (c *localCluster) dial(number int, who client.Credential) *client.Client {
 	c.t.Helper()
-	addrs := strings.Join(slices.Concat(c.addrs[number-1:], c.addrs[:number-1]), ",")
-	p, err := client.Dial(c.t.Context(), addrs, client.Options{Credential: who})
+	o := client.Options{Credential: who, First: c.addrs[number-1]}
+	p, err := client.Dial(c.t.Context(), strings.Join(c.addrs, ","), o)
 	if err != nil {
 		c.t.Fatal(err)
 	}

@@ -43,11 +43,9 @@ func playNewGame(t *testing.T, language string) {
 	program.Run(t, "init", "--lang", language, project)
 	o := startCluster(t, "--database-url", postgres.Start(t).Empty(t),
 		"--script-dir", filepath.Join(project, "modules"))
-	// The page connects to the first address, and uses the others when that node fails.
 	pageAt := func(node int) string {
-		addrs := o.Addrs()
 		page := url.URL{Scheme: "file", Path: filepath.Join(project, "web", "index.html"),
-			RawQuery: "nodes=" + strings.Join(slices.Concat(addrs[node:], addrs[:node]), ",")}
+			RawQuery: "nodes=" + o.Addrs()[node]}
 		return page.String()
 	}
 
@@ -74,6 +72,10 @@ func playNewGame(t *testing.T, language string) {
 		ada.until(`$("light").className === "green"`)
 		there := "connected to ws://" + o.Nodes[host].Place.Client
 		together = o.runsTheMatch() == host && ada.connection() == there && bo.connection() == there
+	}
+	// With all addresses from the start, the pages would have chosen their nodes at random.
+	for _, addr := range slices.Delete(o.Addrs(), host, host+1) {
+		both.do(fmt.Sprintf(`client.core.connection.dialer.addresses.push(new URL("http://%s"))`, addr))
 	}
 	bo.until(`document.hidden`)
 	both.do(`window.states = []; client.on("state", () => states.push($("connection").innerText))`)

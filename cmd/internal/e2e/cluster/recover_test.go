@@ -94,7 +94,7 @@ func TestRecoverByForce(t *testing.T) {
 	c := &lossy{program.StartCluster(t, program.Options{Flags: []string{"--dead-after", "3s"}})}
 	left, lost := c.Nodes[2], c.Nodes[:2]
 	player, err := client.Dial(t.Context(), strings.Join(c.Addrs(), ","),
-		client.Options{Credential: client.ServerKey(c.Key), Patience: client.RetryFor})
+		client.Options{Credential: client.ServerKey(c.Key), Patience: client.RetryFor, First: lost[0].Addr})
 	if err != nil {
 		t.Fatal(err)
 	}

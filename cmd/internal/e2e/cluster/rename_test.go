@@ -1,9 +1,9 @@
 package cluster_test
 
 import (
+	"strings"
 	"testing"
 
-	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/netio/client"
@@ -14,7 +14,7 @@ func TestRenameReachesBoardsAfterACrash(t *testing.T) {
 	ctx := t.Context()
 	c := program.StartCluster(t, program.Options{Flags: []string{"--shards", "3"}})
 	dial := func(as client.Credential) *client.Client {
-		p, err := program.Dial(ctx, process.Prefer(c.Addrs(), 0),
+		p, err := program.Dial(ctx, strings.Join(c.Addrs(), ","),
 			client.Options{Credential: as, Patience: program.Patience})
 		program.Must(t, err)
 		t.Cleanup(func() { p.Close() })

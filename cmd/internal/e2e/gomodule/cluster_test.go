@@ -37,8 +37,8 @@ type arena struct {
 }
 
 func (a arena) player(name string, node int) *client.Client {
-	c, err := program.Dial(a.Context(), process.Prefer(a.Addrs(), node),
-		client.Options{Credential: client.Custom("custom-" + name), Patience: program.Patience})
+	c, err := program.Dial(a.Context(), strings.Join(a.Addrs(), ","), client.Options{
+		Credential: client.Custom("custom-" + name), Patience: program.Patience, First: a.Addrs()[node%len(a.Nodes)]})
 	program.Must(a, err)
 	a.Cleanup(func() { _ = c.Close() })
 	return c
@@ -108,7 +108,7 @@ func TestCluster(t *testing.T) {
 		Flags: []string{"--shards", "3", "--shutdown-timeout", "30s", "--script-timeout", "1m"}})
 	program.Must(t, c.AwaitBalanced(ctx, 3))
 	backend, err := program.Dial(ctx, strings.Join(c.Addrs(), ","),
-		client.Options{Credential: client.ServerKey(c.Key), Patience: program.Patience})
+		client.Options{Credential: client.ServerKey(c.Key), Patience: program.Patience, First: c.Addrs()[0]})
 	program.Must(t, err)
 	defer backend.Close()
 

@@ -98,8 +98,7 @@ func playOnCluster(t *testing.T, d *driver, cluster *process.Cluster, relays []*
 	for i := range *playerCount / groupSize {
 		var group []*player
 		for j := range groupSize {
-			at := func(n int) string { return relays[(i+j+n)%3].addr }
-			group = append(group, d.connect(t, at(0), at(1), at(2)))
+			group = append(group, d.connect(t, relays[0].addr, relays[1].addr, relays[2].addr))
 			giveCoins(backend, group[j], 1e6)
 			gamers = append(gamers, &gamer{player: group[j]})
 		}

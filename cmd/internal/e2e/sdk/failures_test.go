@@ -60,13 +60,13 @@ func together(match string, players ...*player) {
 
 func resumedSession(t *testing.T, d *driver, s *server) {
 	first, second := newRelay(t, s.addr), newRelay(t, s.addr)
+	second.down.Store(true)
 	other, p, late := d.connect(t, s.addr), d.connect(t, first.addr, second.addr), d.connect(t, s.addr)
 	together("", other, p, late)
 	p.hasMembers("room", other, p, late)
 	before := p.do("session")
 	var want []string
 	var queued *call
-	second.down.Store(true)
 	first.offline(p, func() {
 		for i := 1; i <= 250; i++ { // more than two pages
 			want = append(want, fmt.Sprintf("%s m%d", other.do("say", fmt.Sprint("m", i)), i))

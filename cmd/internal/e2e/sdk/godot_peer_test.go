@@ -76,12 +76,7 @@ func TestGodotPeersSurviveFailures(t *testing.T) {
 	d, relays := godot.start(t), map[*player][]*relay{}
 	var players []*player
 	for i := range 8 {
-		var own []*relay
-		var addrs []string
-		for node := range 3 {
-			own = append(own, newRelay(t, cluster.Addrs()[(i+node)%3]))
-			addrs = append(addrs, own[node].addr)
-		}
+		own, addrs := startingAt(t, slices.Concat(cluster.Addrs()[i%3:], cluster.Addrs()[:i%3])...)
 		p := d.logIn(t, login{patience: 20 * time.Second}, addrs...)
 		players, relays[p] = append(players, p), own
 	}

@@ -182,7 +182,10 @@ func TestGodotTemplate(t *testing.T) {
 	t.Parallel()
 	a := newArcade(t)
 	cluster := program.StartCluster(t, program.Options{Limits: true, Flags: []string{"--session-grace", "10m"}})
-	from := func(node int) []string { return slices.Concat(cluster.Addrs()[node:], cluster.Addrs()[:node]) }
+	from := func(node int) []string {
+		_, addrs := startingAt(t, slices.Concat(cluster.Addrs()[node:], cluster.Addrs()[:node])...)
+		return addrs
+	}
 	a.open(from(0))
 	a.open(from(1)).do("score")
 	a.open(from(2)).do("score")

@@ -99,11 +99,13 @@ type mock struct {
 	addr        string
 	conns       chan *mockConn
 	requestsMax int
+	holdsProbes bool // a ping that precedes hello is left to the test
 }
 
 type mockConn struct {
 	t *testing.T
 	net.Conn
+	node      string // the address that the client has dialled
 	webSocket bool
 	writing   sync.Mutex
 	frames    chan wire.Frame // closed at the end of the connection
@@ -112,9 +114,16 @@ type mockConn struct {
 
 func newMock(t *testing.T) *mock {
 	m := &mock{t: t, conns: make(chan *mockConn, 1000), requestsMax: 64}
-	m.addr = listen(t, func(conn net.Conn) {
+	m.addr = m.addNode()
+	return m
+}
+
+// addNode returns another address of the mock.
+func (m *mock) addNode() string {
+	return listen(m.t, func(conn net.Conn) {
 		defer conn.Close()
-		c, in := &mockConn{t: t, Conn: conn, frames: make(chan wire.Frame, 10_000)}, bufio.NewReader(conn)
+		c := &mockConn{t: m.t, Conn: conn, node: conn.LocalAddr().String(), frames: make(chan wire.Frame, 10_000)}
+		in := bufio.NewReader(conn)
 		defer close(c.frames)
 		var stream io.Reader = in
 		if first, err := in.Peek(1); err == nil && first[0] == 'G' {
@@ -128,9 +137,8 @@ func newMock(t *testing.T) *mock {
 			c.webSocket, stream = true, &messageReader{socket: socket}
 		}
 		m.conns <- c
-		c.read(stream)
+		c.read(stream, m.holdsProbes)
 	})
-	return m
 }
 
 type messageReader struct {
@@ -147,8 +155,8 @@ func (r *messageReader) Read(b []byte) (n int, err error) {
 	return n, err
 }
 
-func (c *mockConn) read(in io.Reader) {
-	for {
+func (c *mockConn) read(in io.Reader, holdsPing bool) {
+	for ; ; holdsPing = false {
 		b := make([]byte, 4)
 		if _, err := io.ReadFull(in, b); err != nil {
 			return
@@ -157,7 +165,7 @@ func (c *mockConn) read(in io.Reader) {
 		if _, err := io.ReadFull(in, b[4:]); err != nil {
 			return
 		}
-		if f, _, _ := wire.Next(b, wire.FrameBytesMax); f.Kind == wire.KindPing {
+		if f, _, _ := wire.Next(b, wire.FrameBytesMax); f.Kind == wire.KindPing && !holdsPing {
 			c.reply(f)
 		} else {
 			c.frames <- f
@@ -222,18 +230,30 @@ var (
 	mockResume  = []byte("session1 and its secret.")
 )
 
-// accept answers the next hello. The session is resumed if the client asks for that.
-func (m *mock) accept(streams ...any) *mockConn {
+// nextHello returns the next connection that sends a hello, and that frame.
+func (m *mock) nextHello() (*mockConn, wire.Frame) {
 	m.t.Helper()
 	for {
 		c, _ := receive(m.t, m.conns)
 		if f, open := receive(m.t, c.frames); open { // or the client has given up on this connection
-			c.hello = fields(f)
-			c.reply(f, 1, mockUser, m.requestsMax, 65536, "mock", mockSession, mockResume, c.hello[6] != nil, streams,
-				nil, []byte("trace id"), 0, "a field of a later release")
-			return c
+			return c, f
 		}
 	}
+}
+
+// accept answers the next hello.
+func (m *mock) accept(streams ...any) *mockConn {
+	m.t.Helper()
+	c, hello := m.nextHello()
+	m.welcome(c, hello, streams...)
+	return c
+}
+
+// welcome answers a hello. The session is resumed if the client asks for that.
+func (m *mock) welcome(c *mockConn, hello wire.Frame, streams ...any) {
+	c.hello = fields(hello)
+	c.reply(hello, 1, mockUser, m.requestsMax, 65536, "mock", mockSession, mockResume, c.hello[6] != nil, streams,
+		nil, []byte("trace id"), 0, "a field of a later release")
 }
 
 func (m *mock) connect(d *driver, l login) (*player, *mockConn) {

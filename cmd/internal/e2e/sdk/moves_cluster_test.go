@@ -124,8 +124,6 @@ func (c *moveCluster) startDrivers(t *testing.T, all []sdk) (drivers []*driver) 
 
 // gate returns the address of a proxy for the connections that moves open.
 func (c *moveCluster) gate(t *testing.T, to string) string {
-	const lengthBytes = 4
-	welcomeHeader := wire.Begin(nil, wire.KindHello, wire.Reply, 1)[lengthBytes:]
 	return listen(t, func(client net.Conn) {
 		defer client.Close()
 		plan := *c.plan.Load()
@@ -138,7 +136,7 @@ func (c *moveCluster) gate(t *testing.T, to string) string {
 			reads++
 			return reads != 2 || plan.reach(atHello) // the first is the request for a WebSocket
 		}, func(b []byte) bool {
-			if welcomed || !bytes.Contains(b, welcomeHeader) {
+			if welcomed || !hasWelcome(b) {
 				return true
 			}
 			welcomed = true
@@ -182,13 +180,19 @@ func (c *moveCluster) tlsFront(t *testing.T, to string) string {
 type mover struct {
 	*player
 	offers atomic.Int64 // not counted if nginx terminates TLS
-	left   atomic.Bool  // the first connection has ended
+	open   atomic.Int64 // the connections; on a busy machine, the SDK races several
+	left   atomic.Bool  // all of them have ended
 }
 
 // door returns the address of that proxy.
 func (m *mover) door(t *testing.T, to string, plan movePlan) string {
 	return listen(t, func(client net.Conn) {
-		defer m.left.Store(true)
+		m.open.Add(1)
+		defer func() {
+			if m.open.Add(-1) == 0 {
+				m.left.Store(true)
+			}
+		}()
 		saidGoodbye := false
 		splice(client, to, passAll, func(b []byte) bool {
 			m.offers.Add(int64(bytes.Count(b, []byte("://127.0.0.1:"))))
@@ -209,7 +213,13 @@ func (c *moveCluster) connect(t *testing.T, d *driver, n *process.Node, secure b
 	switch isWebSocket := d.scheme == "ws://"; {
 	case !secure:
 		others := slices.DeleteFunc(c.Addrs(), func(addr string) bool { return addr == n.Addr })
-		addrs = append([]string{m.door(t, n.Addr, plan)}, others...)
+		addrs = []string{m.door(t, n.Addr, plan)}
+		for _, addr := range others {
+			r := newRelay(t, addr)
+			r.down.Store(true) // until the player has logged in
+			defer r.down.Store(false)
+			addrs = append(addrs, r.addr)
+		}
 	case isWebSocket && c.nginx != "":
 		addrs = []string{"wss://" + m.door(t, c.nginx, plan) + pathOf(n)}
 	case isWebSocket:

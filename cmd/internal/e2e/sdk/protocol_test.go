@@ -168,8 +168,7 @@ func lateHello(t *testing.T, d *driver) {
 	m := newMock(t)
 	p, c := m.connect(d, login{})
 	c.Close()
-	c, _ = receive(t, m.conns)
-	c.expect(wire.KindHello)
+	c, _ = m.nextHello()
 	c.Close()
 	for range 2 { // the second time, another client has the session
 		c = m.accept()
@@ -299,7 +298,7 @@ func boundedQueue(t *testing.T, d *driver) {
 		p.start("submit", "b", "1")
 	}
 	p.start("submit", "b", "1").fails("RESOURCE_EXHAUSTED", false)
-	c, _ = receive(t, m.conns)
+	c, _ = m.nextHello()
 	c.push(wire.KindGoodbye, int(wire.Unauthenticated), "", 0)
 	first[0].fails("UNAUTHENTICATED", false)
 }

@@ -1,12 +1,14 @@
 package sdk_test
 
 import (
+	"bytes"
 	"net"
 	"sync"
 	"sync/atomic"
 	"testing"
 
 	"github.com/thronggrid/throng/bench/process/program"
+	"github.com/thronggrid/throng/netio/wire"
 )
 
 // relay forwards connections to a server, and can break them.
@@ -39,6 +41,38 @@ func listen(t *testing.T, serve func(net.Conn)) string {
 func passAll([]byte) bool { return true }
 
 func newRelay(t *testing.T, to string) *relay { return newFilter(t, to, passAll) }
+
+// startingAt returns a relay for each address. All but the first refuse connections until a client has been welcomed
+// through the first, because the SDKs choose among their addresses at random.
+func startingAt(t *testing.T, addrs ...string) (relays []*relay, via []string) {
+	var others []*relay
+	for _, addr := range addrs[1:] {
+		r := newRelay(t, addr)
+		r.down.Store(true)
+		others = append(others, r)
+	}
+	open := sync.OnceFunc(func() {
+		for _, r := range others {
+			r.down.Store(false)
+		}
+	})
+	first := newFilter(t, addrs[0], func(b []byte) bool {
+		if hasWelcome(b) {
+			open()
+		}
+		return true
+	})
+	relays = append([]*relay{first}, others...)
+	for _, r := range relays {
+		via = append(via, r.addr)
+	}
+	return relays, via
+}
+
+func hasWelcome(b []byte) bool {
+	const lengthBytes = 4
+	return bytes.Contains(b, wire.Begin(nil, wire.KindHello, wire.Reply, 1)[lengthBytes:])
+}
 
 // newFilter returns a relay that drops a read from the server unless pass returns true.
 func newFilter(t *testing.T, to string, pass func([]byte) bool) *relay {
@@ -89,6 +123,12 @@ func (r *relay) eachPair(do func(*pair)) {
 	for p := range r.pairs {
 		do(p)
 	}
+}
+
+func (r *relay) isIdle() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.pairs) == 0
 }
 
 func (r *relay) cut() { r.eachPair(func(p *pair) { p.client.Close() }) }

@@ -51,7 +51,7 @@ func newUpgrade(t *testing.T, throng string, args ...string) *upgrade {
 	}
 	var err error
 	u.player, err = client.Dial(t.Context(), strings.Join(u.cluster.Addrs(), ","),
-		client.Options{Credential: client.Custom("upgrade-player")})
+		client.Options{Credential: client.Custom("upgrade-player"), First: u.cluster.Addrs()[0]})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -157,8 +157,8 @@ func restore_login() -> ThrongResult:
 	return await login_token(kept[0], kept[1])
 
 
-## Logs a player in. It first ends an earlier session, and then tries each address once. From then
-## on, the client reconnects by itself until [method logout].
+## Logs a player in. It first ends an earlier session, and then tries the addresses in random order.
+## From then on, the client reconnects by itself until [method logout].
 func login(identity: ThrongIdentity, cancel: ThrongCancel = null) -> ThrongResult:
 	var options := _read_options()
 	var problem := _check(identity, options)

@@ -44,7 +44,7 @@ func log_in(device := "") -> ThrongClient:
 	var client := ThrongClient.new()
 	client.keeps_login = false
 	client.patience = 30 # the machine may be busy
-	client.addresses = ",".join(addresses.slice(first) + addresses.slice(0, first))
+	client.addresses = addresses[first]
 	if device:
 		client.session_file = "user://" + device
 	else:
@@ -52,6 +52,8 @@ func log_in(device := "") -> ThrongClient:
 	add_child(client)
 	var login := await client.login(ThrongIdentity.device(device))
 	assert(not login.error, str(login.error))
+	for i in range(1, addresses.size()): # the client would have chosen among them at random
+		client._session.connection.dialer.addresses.append(addresses[(first + i) % addresses.size()])
 	return client
 
 

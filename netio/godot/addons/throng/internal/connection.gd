@@ -10,6 +10,7 @@ signal pushed(kind: int, body: Reader)
 
 const Alarm := preload("alarm.gd")
 const Clock := preload("clock.gd")
+const Dialer := preload("dialer.gd")
 const Frames := preload("frames.gd")
 const Ids := preload("ids.gd")
 const Link := preload("link.gd")
@@ -20,18 +21,18 @@ const Reader := preload("reader.gd")
 const Requests := preload("requests.gd")
 const SavedSession := preload("saved_session.gd")
 
-const HINT := (
-	" (is the server running, is this its client port, and is wss:// used if and only if it has TLS?)"
-)
 const BACKOFF_MIN := 100.0
 const BACKOFF_MAX := 5000.0
 # A connection that lasts this long resets the backoff.
 const STABLE_AFTER := 2000.0
 const WAKE_PATIENCE := 3000.0
 const LATE_HELLOS_MAX := 8
+# After a login that took longer, the client dials again, as a node waits only briefly for hello.
+const LOGIN_TIME_MAX := 3000.0
 
 var requests: Requests
 var login: Login
+var dialer: Dialer
 var link: Link
 var welcome: Frames.Welcome # the latest one
 var is_online := false
@@ -40,7 +41,6 @@ var logout: ThrongError # replaces the goodbye with which the server confirms a 
 
 var _options: Options
 var _saved: SavedSession
-var _addresses: Array # the current one is first
 var _nonce := Ids.random_bytes(16)
 var _backoff := Alarm.new()
 var _resume := PackedByteArray()
@@ -54,37 +54,33 @@ var _ticking := false
 func _init(identity: ThrongIdentity, options: Options, saved: SavedSession) -> void:
 	_options = options
 	_saved = saved
-	_addresses = Array(options.addresses)
+	dialer = Dialer.new(options)
 	requests = Requests.new(options.timeout_ms)
 	login = Login.new(identity, options, closed)
+	login.http.unanswered.connect(dialer.unanswered)
 
 
 func address() -> String:
-	return _addresses[0]
+	return dialer.addresses[0]
 
 
 # Connects, and reconnects until the connection is closed. At first it tries each address only once.
 func run() -> void:
-	var failures := PackedStringArray()
 	var attempts := 0
 	while not closed.reason:
-		var error := await _attempt()
+		var error := await _round()
 		if closed.reason:
 			return
-		if is_online and Clock.now() - _welcomed_at > STABLE_AFTER:
+		if not is_online:
+			attempts += dialer.addresses.size() - 1
+		elif Clock.now() - _welcomed_at > STABLE_AFTER:
 			attempts = 0
+		dialer.end_round()
 		requests.detach()
-		if not error.is_transient() and not _was_replaced_by_late_hello(error):
-			close(error)
-		elif welcome:
+		if welcome and (error.is_transient() or _was_replaced_by_late_hello(error)):
 			await _pause(error, attempts)
-		elif error.reason == ThrongError.GAME_CLOSED:
-			close(error)
 		else:
-			failures.append("%s: %s" % [address(), error.message])
-			if failures.size() == _addresses.size():
-				_give_up(error, failures)
-		_addresses.push_back(_addresses.pop_front())
+			close(error)
 		attempts += 1
 
 
@@ -99,6 +95,7 @@ func close(reason: ThrongError) -> void:
 	requests.close(reason)
 	if _move:
 		_move.abandon()
+	dialer.finish(reason)
 	if link:
 		link.end(reason)
 	_backoff.ring()
@@ -115,6 +112,7 @@ func wake() -> void:
 
 # Lets run() return now, after close(), because no frame may follow.
 func unwind() -> void:
+	dialer.over.resume_waiters()
 	if link:
 		link.ended.resume_waiters()
 	if _move:
@@ -129,6 +127,7 @@ func tick(activity: Link.Activity) -> void:
 		link.tick(activity)
 	if _move:
 		_move.tick(activity)
+	dialer.tick(activity)
 	_ticking = false
 	if is_online and login.take_due_renewal():
 		_renew()
@@ -140,19 +139,6 @@ func _renew() -> void:
 		requests.failed.emit(error)
 
 
-func _give_up(last: ThrongError, failures: PackedStringArray) -> void:
-	var error := last._copy()
-	error.message = "cannot connect to " + "; ".join(failures)
-	if not _was_rejected():
-		error.message += HINT
-	error.outcome_unknown = false
-	close(error)
-
-
-func _was_rejected() -> bool:
-	return link != null and link.stage == Link.Stage.REJECTED
-
-
 func _pause(error: ThrongError, attempts: int) -> void:
 	if is_online:
 		is_online = false
@@ -160,36 +146,58 @@ func _pause(error: ThrongError, attempts: int) -> void:
 	var in_maintenance := error.reason == ThrongError.GAME_CLOSED
 	if in_maintenance:
 		refused.emit(error.message)
-	var rounds := floorf(float(attempts) / _addresses.size())
+	var rounds := floorf(float(attempts) / dialer.addresses.size())
 	var delay := Clock.jitter(minf(BACKOFF_MIN * 2.0 ** rounds, BACKOFF_MAX))
 	# A node's delay concerns only that node, so it applies once no untried address is left.
-	if in_maintenance or attempts + 1 >= _addresses.size():
+	if in_maintenance or attempts + 1 >= dialer.addresses.size():
 		delay += error.retry_after * 1000
 	await _backoff.wait(delay)
 
 
-# Runs one connection to the current address, and returns the reason for its end.
-func _attempt() -> ThrongError:
-	var error := await _dial()
-	if error.code != ThrongError.Code.UNAUTHENTICATED or not _was_rejected() or not login.can_renew():
-		return error
-	error = await login.renew(address())
-	return error if error else await _dial()
+# Runs one connection to the first node that lets the client in, and returns the reason for its end.
+func _round() -> ThrongError:
+	var renewed := false
+	while not closed.reason:
+		link = null
+		dialer.start()
+		var error := await dialer.over.wait()
+		if error or closed.reason:
+			return error
+		var chosen := dialer.take_winner()
+		link = chosen
+		var began := Clock.now()
+		error = await login.prepare(address())
+		if not error and Clock.now() - began <= LOGIN_TIME_MAX:
+			error = await _greet()
+		chosen.end(ThrongError._unavailable("the link was not used"))
+		if _needs_renewal(chosen, error) and not renewed:
+			error = await login.renew(address())
+			renewed = error == null
+		if not error:
+			continue
+		if chosen.stage == Link.Stage.WELCOMED or Dialer.is_final(error):
+			return error
+		dialer.fail(chosen, error)
+	return closed.reason
 
 
-func _dial() -> ThrongError:
-	link = null
-	var error := await login.prepare(address())
-	if error or closed.reason:
-		return error if error else closed.reason
+func _needs_renewal(chosen: Link, error: ThrongError) -> bool:
+	var rejected := error != null and chosen.stage == Link.Stage.REJECTED
+	return rejected and error.code == ThrongError.Code.UNAUTHENTICATED and login.can_renew()
+
+
+# Sends the hello, and returns the reason for the connection's end.
+func _greet() -> ThrongError:
+	if link.ended.is_open:
+		return link.ended.error
 	var hello := _new_hello()
 	hello.provider = login.provider
 	hello.credential = login.credential
 	hello.resume = _resume if _resume else _saved.read(login.credential)
-	link = Link.new(address(), hello.encode(), _options)
 	link.welcomed.connect(_on_welcomed)
 	link.received.connect(_on_received)
-	error = await _end_of_links()
+	link.greet(hello.encode())
+	var error := await _end_of_links()
 	if link.stage == Link.Stage.SENT_HELLO and hello.resume:
 		_expect_late_hello(hello.resume)
 	return error
@@ -233,6 +241,7 @@ func _follow(offer: Reader) -> void:
 
 func _on_moved(next: Link) -> void:
 	link = next
+	dialer.moved(link.url)
 	link.received.connect(_on_received)
 	requests.attach(link, link.welcome)
 	link.ping() # tells the new node how closely to watch this client
@@ -257,9 +266,7 @@ func _was_replaced_by_late_hello(error: ThrongError) -> bool:
 
 
 func _on_welcomed(next: Frames.Welcome) -> void:
-	if not welcome:
-		_shuffle_other_addresses()
-	elif welcome.user != next.user:
+	if welcome and welcome.user != next.user:
 		var text := "the new credential belongs to another player"
 		return link.end(ThrongError.new(ThrongError.Code.PERMISSION_DENIED, text))
 	welcome = next
@@ -269,14 +276,6 @@ func _on_welcomed(next: Frames.Welcome) -> void:
 	requests.attach(link, next)
 	link.ping() # confirms that the new resume token has arrived
 	connected.emit(next)
-
-
-# Otherwise all players of a failed node would move to the same node.
-func _shuffle_other_addresses() -> void:
-	var random := RandomNumberGenerator.new()
-	for i in range(1, _addresses.size()):
-		var address_to_move: String = _addresses.pop_at(i)
-		_addresses.insert(random.randi_range(1, i), address_to_move)
 
 
 func _on_received(kind: int, flags: int, id: int, body: Reader) -> void:

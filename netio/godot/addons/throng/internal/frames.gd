@@ -22,6 +22,7 @@ const NO_REPLY := 4
 const VERSION := 1
 const HEADER_BYTES := 12
 const MOVED := 1009
+const HELLO_EXPECTED := 2001
 const SESSION_REPLACED := 2006
 const GOODBYE_REASONS: Dictionary[int, String] = {
 	1008: ThrongError.GAME_CLOSED,

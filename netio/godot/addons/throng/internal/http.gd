@@ -1,6 +1,8 @@
 extends RefCounted
 # Posts to the HTTP API, which has the logins and purchases.
 
+signal unanswered(address: String)
+
 const Clock := preload("clock.gd")
 const Json := preload("json.gd")
 const Options := preload("options.gd")
@@ -38,6 +40,8 @@ func post(request: Request) -> ThrongValue:
 	await node.ready
 	var result := await _exchange(node, request)
 	node.queue_free()
+	if result.error and result.error.outcome_unknown:
+		unanswered.emit(request.address)
 	return result
 
 

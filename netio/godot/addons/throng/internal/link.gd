@@ -4,7 +4,10 @@ extends RefCounted
 signal welcomed(welcome: Frames.Welcome)
 signal received(kind: int, flags: int, id: int, body: Reader)
 
-enum Stage { OPENING, OPENED, SENT_HELLO, REJECTED, WELCOMED }
+enum Stage { OPENING, PROBING, OPENED, SENT_HELLO, REJECTED, WELCOMED }
+# A PROBE counts as opened only once the node has answered a ping. A link for a MOVE emits only
+# after release().
+enum Purpose { PROBE, HELLO, MOVE }
 # Other players depend on a player who is PLAYING a match, or WAITING in a party or a search.
 enum Activity { IDLE, WAITING, PLAYING }
 
@@ -25,6 +28,8 @@ const DRAIN_PING := WAKE_PING - 2
 
 var ended := Latch.new() # its error is the reason
 var url: String
+var purpose: Purpose
+var began := Clock.now()
 var stage := Stage.OPENING
 var welcome: Frames.Welcome
 var goodbye: ThrongError # the server still answers requests, but reads no more
@@ -32,7 +37,6 @@ var stale := false # from a long pause in a match until the server has answered 
 var round_trip := 0.0
 
 var _socket := WebSocketPeer.new()
-var _hello: PackedByteArray
 var _patience: float
 var _activity := Activity.IDLE
 var _ran_at := Clock.now()
@@ -46,11 +50,10 @@ var _keeps: bool # the frames after a move's welcome wait for release()
 var _kept := PackedByteArray() # the rest of the welcome's message; later ones stay in the socket
 
 
-# With an empty hello, the link is for a move: it waits for greet(), and emits only after release().
-func _init(address: String, hello: PackedByteArray, options: Options) -> void:
+func _init(address: String, use: Purpose, options: Options) -> void:
 	url = address
-	_hello = hello
-	_keeps = hello.is_empty()
+	purpose = use
+	_keeps = use == Purpose.MOVE
 	_patience = options.patience_ms
 	_deadline = Clock.now() + _patience
 	_socket.supported_protocols = ["throng.v1"]
@@ -72,7 +75,9 @@ func is_congested() -> bool:
 
 func greet(hello: PackedByteArray) -> void:
 	stage = Stage.SENT_HELLO
-	_socket.send(Frames.frame(Frames.HELLO, 0, 1, hello))
+	_deadline = Clock.now() + _patience
+	if _socket.get_ready_state() == WebSocketPeer.STATE_OPEN:
+		_socket.send(Frames.frame(Frames.HELLO, 0, 1, hello))
 
 
 # Sends a ping, whose reply shows that the server has read all earlier frames.
@@ -147,8 +152,8 @@ func tick(activity: Activity) -> void:
 		_late_since = Engine.get_process_frames()
 	if _late_since >= 0 and Engine.get_process_frames() - _late_since >= 2:
 		end(ThrongError._unavailable("the server does not answer"))
-	elif _deadline == INF and now - _received_at >= _silence_max():
-		ping()
+	elif now - _received_at >= _silence_max() and _deadline > Clock.now() + _silence_max():
+		ping() # an earlier ping with a longer limit must not delay the detection
 
 
 # Only reads the socket.
@@ -158,9 +163,11 @@ func poll() -> void:
 	_socket.poll()
 	var state := _socket.get_ready_state()
 	if state == WebSocketPeer.STATE_OPEN and stage == Stage.OPENING:
-		stage = Stage.OPENED
-		if _hello:
-			greet(_hello)
+		if purpose == Purpose.PROBE:
+			stage = Stage.PROBING
+			_socket.send(Frames.frame(Frames.PING, 0, 0, [0x90]))
+		else:
+			_note_opened()
 	while not ended.is_open and not _is_keeping() and _socket.get_available_packet_count() > 0:
 		_received_at = _ran_at
 		_split(_socket.get_packet())
@@ -181,6 +188,11 @@ func _silence_max() -> float:
 	if _activity == Activity.PLAYING:
 		return maxf(_patience / 5, minf(_patience, 2000))
 	return _patience
+
+
+func _note_opened() -> void:
+	stage = Stage.OPENED
+	_deadline = INF
 
 
 func _note_pause(now: float) -> void:
@@ -237,7 +249,10 @@ func _split(message: PackedByteArray) -> void:
 
 
 func _read_greeting(kind: int, flags: int, body: Reader) -> void:
-	if kind != Frames.HELLO and kind != Frames.GOODBYE:
+	if stage == Stage.PROBING and kind == Frames.PING and flags == Frames.REPLY:
+		return _note_opened()
+	var answers_hello := kind == Frames.HELLO and stage == Stage.SENT_HELLO
+	if not answers_hello and kind != Frames.GOODBYE:
 		return
 	stage = Stage.REJECTED
 	if kind == Frames.GOODBYE:

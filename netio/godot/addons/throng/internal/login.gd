@@ -15,17 +15,17 @@ var credential := ""
 var token := ""
 var refresh_token := ""
 var created := false
+var http: Http
 
 var _identity: ThrongIdentity
 var _options: Options
-var _http: Http
 var _renew_at := INF
 
 
 func _init(identity: ThrongIdentity, options: Options, closed: ThrongCancel) -> void:
 	_identity = identity
 	_options = options
-	_http = Http.new(options, closed)
+	http = Http.new(options, closed)
 	if _has_only_tokens():
 		token = identity._body["token"]
 		refresh_token = identity._body["refresh_token"]
@@ -72,12 +72,12 @@ func post(address: String, path: String, body: Dictionary, cancel: ThrongCancel)
 	request.limit_ms = CALL_LIMIT_MS
 	request.cancel = cancel
 	request.authorization = "Bearer " + token
-	result = await _http.post(request)
+	result = await http.post(request)
 	if result.error and result.error.code == ThrongError.Code.UNAUTHENTICATED and can_renew():
 		var failure := await renew(address)
 		if not failure:
 			request.authorization = "Bearer " + token
-			result = await _http.post(request)
+			result = await http.post(request)
 	return result
 
 
@@ -120,7 +120,7 @@ func _authenticate(address: String, path: String, body: Dictionary) -> ThrongErr
 	var request := _request(address, "account/" + path, body)
 	var key := _options.api_key if _options.api_key else "defaultkey"
 	request.authorization = "Basic " + Marshalls.utf8_to_base64(key + ":")
-	var result := await _http.post(request)
+	var result := await http.post(request)
 	if result.error:
 		return result.error
 	var reply: Dictionary = result.value

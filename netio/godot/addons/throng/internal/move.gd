@@ -40,7 +40,7 @@ func _init(
 	old: Link, url: String, hello: PackedByteArray, requests: Requests, options: Options
 ) -> void:
 	_old = old
-	_next = Link.new(url, PackedByteArray(), options)
+	_next = Link.new(url, Link.Purpose.MOVE, options)
 	_hello = hello
 	_requests = requests
 	_patience = options.patience_ms
