@@ -9,4 +9,7 @@
 // An outage lasts from the fault to the first acknowledgement of a write that started after it.
 // Leaders are rebalanced between faults. A run checks the invariants of package steady, and
 // requires a minimum number of writes per fault so that a stalled cluster cannot pass.
+//
+// At the end, players with the SDK's default settings start real-time matches, and the nodes hang
+// in turn. A freeze lasts until a player receives an input that was due during the hang.
 package failover

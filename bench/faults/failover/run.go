@@ -18,12 +18,13 @@ type Options struct {
 	Kills  int // number of leader kills, at least 1
 	Pauses int
 	Cuts   int     // partitions; skipped without network namespaces
+	Hangs  int     // long pauses of a node while matches are played
 	Rate   float64 // writes a second, load.RateMin to load.RateMax
 }
 
 // Defaults returns the default options.
 func Defaults() Options {
-	return Options{Nodes: 3, Kills: 20, Pauses: 3, Cuts: 3, Rate: 500}
+	return Options{Nodes: 3, Kills: 20, Pauses: 3, Cuts: 3, Hangs: 3, Rate: 500}
 }
 
 const (
@@ -42,6 +43,7 @@ type bench struct {
 	shards  int
 	begin   time.Time
 	faults  []fault
+	hangs   []hang
 }
 
 // Run runs the benchmark. It is a runner.Func.
@@ -64,8 +66,12 @@ func (o *Options) Run(ctx context.Context, r *runner.Runner) (err error) {
 			return err
 		}
 	}
+	if err := b.hangUnderMatches(ctx); err != nil {
+		return err
+	}
 	err = b.load.Conclude(ctx)
 	b.conclude()
+	b.concludeHangs()
 	return err
 }
 
@@ -90,6 +96,11 @@ func (b *bench) open(ctx context.Context) (err error) {
 		}
 	}
 	b.Env.Versions["network"] = network
+	if o.Hangs > 0 {
+		if err := steady.PrepareMatches(b.Runner); err != nil {
+			return err
+		}
+	}
 	return b.StartClusterAt(ctx, places, runner.Shards(b.shards)...)
 }
 
