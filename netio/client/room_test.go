@@ -17,9 +17,9 @@ import (
 
 // line is a dialer whose connection the test can cut and keep from reconnecting.
 type line struct {
-	mu   sync.Mutex
-	conn net.Conn
-	down bool
+	mu    sync.Mutex
+	conns []net.Conn // on a busy machine, the client races several
+	down  bool
 }
 
 func (l *line) dial(ctx context.Context, addr string) (net.Conn, error) {
@@ -30,7 +30,9 @@ func (l *line) dial(ctx context.Context, addr string) (net.Conn, error) {
 	}
 	var d net.Dialer
 	conn, err := d.DialContext(ctx, "tcp", addr)
-	l.conn = conn
+	if err == nil {
+		l.conns = append(l.conns, conn)
+	}
 	return conn, err
 }
 
@@ -39,8 +41,11 @@ func (l *line) cut(hold bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.down = hold
-	l.conn.(*net.TCPConn).SetLinger(0)
-	l.conn.Close()
+	for _, conn := range l.conns {
+		conn.(*net.TCPConn).SetLinger(0)
+		conn.Close()
+	}
+	l.conns = nil
 }
 
 func (l *line) up() {

@@ -53,7 +53,7 @@ namespace Throng
             throw ThrongException.Invalid($"\"{text}\" is not a server's address, such as \"tcp://127.0.0.1:7400\"");
         }
 
-        /// <summary>Returns a link that awaits its hello. Throws once all addresses have failed in this round.</summary>
+        /// <summary>Returns a link that awaits its hello. Throws once all addresses have failed.</summary>
         public async Task<Link> Next(bool playing)
         {
             var untried = _addresses.Except(_failures.Select(failure => failure.Link.Address));

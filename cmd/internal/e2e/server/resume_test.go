@@ -1,6 +1,7 @@
 package server_test
 
 import (
+	"bytes"
 	"context"
 	"net"
 	"sync/atomic"
@@ -11,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/client"
+	"github.com/thronggrid/throng/netio/wire"
 )
 
 // TestResumeAfterLogin checks that a client logged in by email or linked device resumes its session after a disconnect,
@@ -29,16 +31,13 @@ func TestResumeAfterLogin(t *testing.T) {
 	for _, shown := range []client.Credential{
 		client.Device(phone.ID), client.Email(email.ID, "correct horse", program.APIKey),
 	} {
-		var dials atomic.Int32
-		var conn atomic.Pointer[net.Conn]
+		var seen loginsSeen
 		back := make(chan bool, 1)
 		c, err := program.Dial(t.Context(), addr, client.Options{
 			Credential: shown,
 			Dial: func(ctx context.Context, addr string) (net.Conn, error) {
-				dials.Add(1)
 				c, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
-				conn.Store(&c)
-				return c, err
+				return &loginConn{c, &seen}, err
 			},
 			Reconnected: func(_ *client.Client, resumed bool) { back <- resumed },
 		})
@@ -48,10 +47,10 @@ func TestResumeAfterLogin(t *testing.T) {
 		if c.User() != ann.User() {
 			t.Errorf("%v logs in, and is %v", shown, c.User())
 		}
-		dials.Store(0)
-		_ = (*conn.Load()).Close()
-		if resumed := <-back; !resumed || dials.Load() != 1 {
-			t.Errorf("%v: the session goes on: %v, after %d connections", shown, resumed, dials.Load())
+		seen.posts.Store(0)
+		_ = seen.greeted.Load().Close()
+		if resumed := <-back; !resumed || seen.posts.Load() != 0 {
+			t.Errorf("%v: the session goes on: %v, after %d HTTP logins", shown, resumed, seen.posts.Load())
 		}
 		_ = c.Close()
 	}
@@ -64,4 +63,24 @@ func TestResumeAfterLogin(t *testing.T) {
 			t.Errorf("%v: %v", wrong, err)
 		}
 	}
+}
+
+// loginsSeen records how a client has used its connections.
+type loginsSeen struct {
+	posts   atomic.Int32
+	greeted atomic.Pointer[loginConn] // the latest that has carried a hello
+}
+
+type loginConn struct {
+	net.Conn
+	seen *loginsSeen
+}
+
+func (c *loginConn) Write(b []byte) (int, error) {
+	if bytes.HasPrefix(b, []byte("POST ")) {
+		c.seen.posts.Add(1)
+	} else if f, _, _ := wire.Next(b, wire.FrameBytesMax); f.Kind == wire.KindHello {
+		c.seen.greeted.Store(c)
+	}
+	return c.Conn.Write(b)
 }
