@@ -2,11 +2,13 @@ package netio
 
 import (
 	"io"
+	"log/slog"
 	"net/netip"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/thronggrid/throng/netio/internal/proxy"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -145,4 +147,40 @@ func TestOtherProtocols(t *testing.T) {
 		"HTTP/1.1 400 ", "TLS", "client_addr", "trusted_proxies")
 	says(t, s.through("GET / HTTP/1.1\r\nHost: x\r\n\r\n", 0).answer(),
 		"HTTP/1.1 426 ", "client_addr", "WebSocket", "http_addr")
+}
+
+// A version 2 header may be as long as its format allows.
+func TestLongestProxyHeader(t *testing.T) {
+	s := serveProxied(t, true)
+	header := "\r\n\r\n\x00\r\nQUIT\n\x21\x11\xff\xff\xc0\x00\x02\x02\x0a\x00\x00\x01\x13\x88\x1c\xe8"
+	header += strings.Repeat("\x00", proxy.HeaderBytesMax-len(header))
+	s.through(header, 5000).hello()
+	says(t, s.through(header+helloFrame(), 0).goodbye(wire.Overloaded), "192.0.2.2")
+}
+
+// logLines passes each record of a log to a channel.
+type logLines chan string
+
+func (l logLines) Write(b []byte) (int, error) {
+	l <- string(b)
+	return len(b), nil
+}
+
+func TestUnreadableProxyHeadersAreLogged(t *testing.T) {
+	lines := make(logLines, 100)
+	s := serve(t, func(o *Options) {
+		o.Limits = &Limits{Proxies: []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}}
+		o.Logger = slog.New(slog.NewTextHandler(lines, &slog.HandlerOptions{Level: slog.LevelWarn}))
+	})
+	for sent, cause := range map[string]string{
+		"PROXY TCP4 nobody\r\n": "nobody",
+		upgradeFor + "X-Forwarded-For: 192.0.2.1, unknown\r\n\r\n": "unknown",
+		upgradeFor + "X-Real-IP: 192.0.2.1\r\n\r\n":                "X-Real-Ip",
+		upgradeFor + "Forwarded: for=192.0.2.1\r\n\r\n":            "header=Forwarded",
+	} {
+		if _, err := s.through(sent, 0).Read(make([]byte, 1)); err != nil || len(lines) == 0 {
+			t.Fatalf("%q is not logged: %v", sent, err)
+		}
+		says(t, <-lines, "proxy=127.0.0.1", cause)
+	}
 }

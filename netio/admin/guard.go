@@ -27,6 +27,7 @@ type Guard struct {
 	url      string
 	access   *access.Service
 	recorder *auditlog.Recorder
+	log      *slog.Logger
 }
 
 // GuardOptions configures NewGuard. Env and Logger are required.
@@ -44,7 +45,7 @@ type GuardOptions struct {
 // NewGuard returns a Guard. The caller must call Run.
 func NewGuard(o GuardOptions) *Guard {
 	return &Guard{env: o.Env, proxies: o.Proxies, url: o.Access.URL, access: access.New(o.Access),
-		recorder: auditlog.NewRecorder(o.Env, o.BacklogFile, o.Logger)}
+		recorder: auditlog.NewRecorder(o.Env, o.BacklogFile, o.Logger), log: o.Logger}
 }
 
 // Run stores delayed audit entries until ctx ends.
@@ -83,13 +84,15 @@ func (g *Guard) WithKey(
 
 // clientAddr returns the address of a request's sender, which may be behind a trusted proxy.
 func (g *Guard) clientAddr(r *http.Request) string {
-	forwarded := strings.Join(r.Header.Values("X-Forwarded-For"), ",")
 	peer, err := netip.ParseAddrPort(r.RemoteAddr)
-	if forwarded == "" || err != nil || g.proxies == nil {
+	if err != nil || g.proxies == nil {
 		return r.RemoteAddr
 	}
 	trusted := proxy.Networks(g.proxies())
-	if client := trusted.Client(forwarded); client.IsValid() && trusted.Has(peer.Addr()) {
+	if !trusted.Has(peer.Addr()) {
+		return r.RemoteAddr
+	}
+	if client := trusted.Client(peer.Addr(), proxy.ForwardingOf(r.Header), g.log); client.IsValid() {
 		return netip.AddrPortFrom(client, 0).String()
 	}
 	return r.RemoteAddr

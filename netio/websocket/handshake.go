@@ -14,6 +14,7 @@ import (
 	"github.com/gobwas/ws"
 
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/netio/internal/proxy"
 )
 
 const (
@@ -90,8 +91,8 @@ func NewPolicy(origins []string) (*Policy, error) {
 type Request struct {
 	Target        string // path and query
 	Authorization string
-	Forwarded     string // comma-joined X-Forwarded-For headers
-	Offers        bool   // the client offered the subprotocol "throng.v1"
+	Forwarded     proxy.Forwarding
+	Offers        bool // the client offered the subprotocol "throng.v1"
 }
 
 // Handshake processes the upgrade request at the start of b, and may modify b. It returns the
@@ -128,11 +129,15 @@ func (p *Policy) Handshake(b, out []byte, accept func(*Request) error) (
 		OnHeader: func(key, value []byte) error {
 			switch string(key) {
 			case "X-Forwarded-For":
-				r.Forwarded = strings.TrimPrefix(r.Forwarded+","+string(value), ",")
+				r.Forwarded.For = strings.TrimPrefix(r.Forwarded.For+","+string(value), ",")
 			case "Authorization":
 				r.Authorization = string(value)
 			case "Origin":
 				origins = append(origins, string(value))
+			default:
+				if proxy.IsAlternative(string(key)) {
+					r.Forwarded.Other = string(key)
+				}
 			}
 			return checkNoBody(key, value)
 		},

@@ -7,6 +7,7 @@ import (
 
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/internal/httpserver"
+	"github.com/thronggrid/throng/netio/internal/proxy"
 )
 
 const (
@@ -79,7 +80,7 @@ func routeOf(path string) string {
 // identify sets an error response and returns false.
 func (h *httpConn) identify(from net.Addr) bool {
 	s, r := h.conn.loop.server, h.Request
-	if a := s.clientBehind(from, strings.Join(r.Header["X-Forwarded-For"], ",")); a.IsValid() {
+	if a := s.clientBehind(from, proxy.ForwardingOf(r.Header)); a.IsValid() {
 		from = &net.TCPAddr{IP: a.AsSlice()}
 		h.forwarded = from
 		if why := s.countConn(from); why != "" && !httpserver.IsPreflight(r) {

@@ -24,6 +24,10 @@ func (k *Conn) proxied(b []byte) (used int) {
 	trusted := l.server.limits.Load().Proxies.Has(peer)
 	switch {
 	case err != nil || !trusted && size > wire.HelloBytesMax:
+		if trusted {
+			l.server.options.Logger.Warn("a trusted proxy's PROXY header cannot be read, so its "+
+				"client is refused", "proxy", peer, "error", err)
+		}
 		l.Counts.BadFrames.Add(1)
 		k.GoodbyeWith(wire.Goodbye{
 			Reason: wire.BadFrame, Text: "the PROXY header cannot be read",
@@ -58,12 +62,13 @@ func (k *Conn) refuseProxy(b []byte, size int, peer netip.Addr) (used int) {
 
 // clientBehind returns the client address in X-Forwarded-For. It returns the zero Addr if the
 // header is empty or its sender is not a trusted proxy.
-func (s *Server) clientBehind(from net.Addr, forwarded string) netip.Addr {
+func (s *Server) clientBehind(from net.Addr, f proxy.Forwarding) netip.Addr {
 	proxies := s.limits.Load().Proxies
-	if _, peer := networkOf(from); forwarded == "" || !proxies.Has(peer) {
+	_, peer := networkOf(from)
+	if f == (proxy.Forwarding{}) || !proxies.Has(peer) {
 		return netip.Addr{}
 	}
-	return proxies.Client(forwarded)
+	return proxies.Client(peer, f, s.options.Logger)
 }
 
 // countForClient attributes the connection to client instead of its proxy. It returns the reason to

@@ -1,13 +1,12 @@
 package proxy
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"net/netip"
-
-	"github.com/pires/go-proxyproto"
+	"strings"
 )
 
 const (
@@ -18,14 +17,23 @@ const (
 
 	lineBytesMax = 107 // longest version 1 header, including CRLF
 	headBytes    = 16  // fixed part of version 2; its last 2 bytes give the remaining length
+
+	signature1 = "PROXY"
+	signature2 = "\r\n\r\n\x00\r\nQUIT\n"
 )
 
-var errHeader = errors.New("the PROXY header cannot be read")
+var (
+	errSignature = errors.New("it has an unknown signature")
+	errLongLine  = fmt.Errorf("its line has more than %d bytes", lineBytesMax)
+)
 
 // IsHeader reports whether b starts with a PROXY protocol signature.
 func IsHeader(b []byte) bool {
-	return len(b) >= SniffBytes && (bytes.HasPrefix(b, proxyproto.SIGV1[:SniffBytes]) ||
-		bytes.HasPrefix(b, proxyproto.SIGV2[:SniffBytes]))
+	return hasPrefix(b, signature1[:SniffBytes]) || hasPrefix(b, signature2[:SniffBytes])
+}
+
+func hasPrefix(b []byte, prefix string) bool {
+	return len(b) >= len(prefix) && string(b[:len(prefix)]) == prefix
 }
 
 // Header parses the PROXY header at the start of b. If size exceeds len(b), retry with at least
@@ -34,48 +42,76 @@ func Header(b []byte) (client netip.Addr, size int, err error) {
 	if size, err = headerSize(b); err != nil || size > len(b) {
 		return netip.Addr{}, size, err
 	}
-	if isUnknown(b) {
-		return netip.Addr{}, size, nil
+	if hasPrefix(b, signature1) {
+		client, err = parseVersion1(string(b[:size]))
+	} else {
+		client, err = parseVersion2(b[:size])
 	}
-	h, err := proxyproto.Read(bufio.NewReaderSize(bytes.NewReader(b[:size]), size))
 	if err != nil {
-		return netip.Addr{}, 0, errors.Join(errHeader, err)
+		return netip.Addr{}, 0, err
 	}
-	if ip, _, ok := h.IPs(); ok && !h.Command.IsLocal() {
-		client, _ = netip.AddrFromSlice(ip)
-	}
-	return client.Unmap(), size, nil
+	return client.Unmap().WithZone(""), size, nil
 }
 
 func headerSize(b []byte) (int, error) {
-	if bytes.HasPrefix(b, proxyproto.SIGV1) {
+	if hasPrefix(b, signature1) {
 		end := bytes.IndexByte(b[:min(len(b), lineBytesMax)], '\n')
 		switch {
 		case end >= 0:
 			return end + 1, nil
 		case len(b) >= lineBytesMax:
-			return 0, errHeader
+			return 0, errLongLine
 		}
 		return len(b) + 1, nil
 	}
-	for _, signature := range [][]byte{proxyproto.SIGV1, proxyproto.SIGV2} {
-		if bytes.HasPrefix(signature, b) {
+	for _, signature := range []string{signature1, signature2} {
+		if len(b) <= len(signature) && hasPrefix(b, signature[:len(b)]) {
 			return len(signature) + 1, nil
 		}
 	}
 	switch {
-	case !bytes.HasPrefix(b, proxyproto.SIGV2):
-		return 0, errHeader
+	case !hasPrefix(b, signature2):
+		return 0, errSignature
 	case len(b) < headBytes:
 		return headBytes, nil
 	}
 	return headBytes + int(binary.BigEndian.Uint16(b[headBytes-2:])), nil
 }
 
-// isUnknown reports whether b is a version 2 header without a client address. The library rejects
-// some of these.
-func isUnknown(b []byte) bool {
-	const proxied, local, unspecified = 0x21, 0x20, 0x00
-	return b[0] == proxyproto.SIGV2[0] &&
-		(b[12] == local || b[12] == proxied && b[13] == unspecified)
+// parseVersion1 returns the source in "PROXY TCP4 SOURCE DESTINATION PORT PORT". It does not
+// compare the address families, which nginx mixes if it has itself got the source from a proxy.
+func parseVersion1(line string) (netip.Addr, error) {
+	text, isEnded := strings.CutSuffix(line, "\r\n")
+	fields := strings.Split(text, " ")
+	if isEnded && len(fields) >= 2 && fields[0] == signature1 {
+		if fields[1] == "UNKNOWN" {
+			return netip.Addr{}, nil
+		}
+		if isTCP := fields[1] == "TCP4" || fields[1] == "TCP6"; isTCP && len(fields) == 6 {
+			if source, err := netip.ParseAddr(fields[2]); err == nil {
+				return source, nil
+			}
+		}
+	}
+	return netip.Addr{}, fmt.Errorf("want PROXY TCP4 or TCP6, two addresses and two ports: %q", line)
+}
+
+// parseVersion2 returns the source in a whole binary header, and skips its extensions.
+func parseVersion2(b []byte) (netip.Addr, error) {
+	const local, proxied = 0x20, 0x21
+	const unspecified, ipv4, ipv6, unix = 0, 1, 2, 3
+	command, family, addresses := b[12], b[13]>>4, b[headBytes:]
+	switch {
+	case command == local:
+		return netip.Addr{}, nil
+	case command != proxied:
+		return netip.Addr{}, fmt.Errorf("unknown version or command %#02x", command)
+	case family == unspecified || family == unix:
+		return netip.Addr{}, nil
+	case family == ipv4 && len(addresses) >= 2*(4+2):
+		return netip.AddrFrom4([4]byte(addresses)), nil
+	case family == ipv6 && len(addresses) >= 2*(16+2):
+		return netip.AddrFrom16([16]byte(addresses)), nil
+	}
+	return netip.Addr{}, fmt.Errorf("%d bytes for addresses of family %d", len(addresses), family)
 }

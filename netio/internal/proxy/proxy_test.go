@@ -35,6 +35,10 @@ var headers = []struct {
 	{"PROXY TCP4 192.0.2.1 10.0.0.1 5000 7400\r\n", "192.0.2.1"},
 	{"PROXY TCP6 2001:db8::1 2001:db8::2 5000 7400\r\n", "2001:db8::1"},
 	{"PROXY TCP6 ::ffff:192.0.2.1 ::1 5000 7400\r\n", "192.0.2.1"},
+	{"PROXY TCP6 2001:db8::1 127.0.0.1 5000 7400\r\n", "2001:db8::1"}, // nginx behind a load balancer
+	{"PROXY TCP4 2001:db8::1 127.0.0.1 5000 7400\r\n", "2001:db8::1"},
+	{"PROXY TCP4 192.0.2.1 ::1 5000 7400\r\n", "192.0.2.1"},
+	{"PROXY TCP6 192.0.2.1 ::1 0 7400\r\n", "192.0.2.1"},
 	{"PROXY UNKNOWN\r\n", ""},
 	{"PROXY UNKNOWN 2001:db8::1 2001:db8::2 5000 7400\r\n", ""},
 	{string(v2(proxyproto.PROXY, "192.0.2.1")), "192.0.2.1"},
@@ -64,7 +68,7 @@ func TestHeader(t *testing.T) {
 		}
 	}
 	for _, bad := range []string{
-		"PROXY TCP4 192.0.2.1\r\n", "PROXY TCP4 ::1 ::1 1 1\r\n", "PROXY TCP4 192.0.2.1 10.0.0.1 1 1\n",
+		"PROXY TCP4 192.0.2.1\r\n", "PROXY TCP4 ::x ::1 1 1\r\n", "PROXY TCP4 192.0.2.1 10.0.0.1 1 1\n",
 		"PROXY " + strings.Repeat("x", 101), "PROXIES\r\n", "\r\n\r\nGET / HTTP",
 		string(proxyproto.SIGV2) + "\x31\x11\x00\x00", string(proxyproto.SIGV2) + "\x21\x11\x00\x01x",
 	} {
@@ -116,7 +120,7 @@ func TestForwardedFor(t *testing.T) {
 		" , ":                                       "",
 	} {
 		addr, _ := netip.ParseAddr(want)
-		if got := trusted.Client(forwarded); got != addr {
+		if got, _ := trusted.nearest(forwarded); got != addr {
 			t.Errorf("%q: %v, want %v", forwarded, got, addr)
 		}
 	}
@@ -128,9 +132,9 @@ func FuzzForwardedFor(f *testing.F) {
 	f.Add("[::1]:9,,")
 	f.Fuzz(func(t *testing.T, said string) {
 		want := netip.MustParseAddr("192.0.2.1")
-		if got := trusted.Client(said + ", 192.0.2.1, 10.0.0.2"); got != want {
+		if got, _ := trusted.nearest(said + ", 192.0.2.1, 10.0.0.2"); got != want {
 			t.Fatalf("%q: %v", said, got)
 		}
-		trusted.Client(said)
+		_, _ = trusted.nearest(said)
 	})
 }
