@@ -101,7 +101,7 @@ func checkDialAddr(addr string) error {
 	if number, err := net.LookupPort("tcp", port); err != nil || number == 0 {
 		return fmt.Errorf("invalid port %q: use 1 to 65535", port)
 	}
-	return nil
+	return checkDialHost(host)
 }
 
 // optional wraps check so that it also accepts the empty string.

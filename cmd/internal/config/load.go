@@ -83,7 +83,7 @@ func load(file found, s Sources) (*Config, error) {
 	}
 	wrong = slices.Concat(wrong, c.Tokens.check(c), c.Cluster.check(c), c.Clients.check(c),
 		c.Events.check(c), c.Social.check(c), c.Console.check(c),
-		c.Purchases.check(c), c.Mail.check(c), c.Backups.check(c), c.checkPorts())
+		c.Purchases.check(c), c.Mail.check(c), c.Backups.check(c), c.checkPorts(), c.checkURLs())
 	if len(wrong) > 0 {
 		wrong.sort()
 		return nil, wrong
