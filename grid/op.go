@@ -41,6 +41,7 @@ type Caller struct {
 	// Heard makes the operation skip script hooks. It is set when the transport or an enclosing
 	// operation already runs the hooks for the client's request.
 	Heard  bool
+	Nakama bool // the request came through Nakama's API, and follows its rules
 	Cause  Cause
 	Peer   *Peer // client details for scripts; nil if unknown
 	Names        // the caller's names as other users see them; empty if unknown

@@ -1,6 +1,7 @@
 package hosted
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/directory"
+	"github.com/thronggrid/throng/grid/internal/query"
 	"github.com/thronggrid/throng/grid/lobby"
 	"github.com/thronggrid/throng/grid/match"
 )
@@ -100,12 +102,12 @@ func (g *gateway) find(ctx context.Context, c *grid.Caller, r *FindRequest) (Lis
 }
 
 // list searches the directory, which has only the labels, and reads the rest from the matches.
-func (g *gateway) list(ctx context.Context, _ *grid.Caller, r *ListRequest) (Page, error) {
+func (g *gateway) list(ctx context.Context, c *grid.Caller, r *ListRequest) (Page, error) {
 	search := directory.Search{Query: r.Query, Limit: r.Limit, Cursor: r.Cursor}
 	if r.Open {
 		search.Open = new(true)
 	}
-	err := search.Check()
+	err := cmp.Or(query.CheckOperators(c, r.Query), search.Check())
 	if err != nil {
 		return Page{}, err
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/internal/query"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/storage"
 )
@@ -34,10 +35,13 @@ var Feature = grid.Feature{
 
 // Serve answers an index.find request. Assign this method to grid.Services.Indexes.
 func (x *Indexes) Serve(
-	ctx context.Context, _ *grid.Caller, in *pack.Cursor, n int, out []byte,
+	ctx context.Context, c *grid.Caller, in *pack.Cursor, n int, out []byte,
 ) ([]byte, error) {
 	r, err := readFind(in, n)
 	if err != nil {
+		return out, err
+	}
+	if err := query.CheckOperators(c, r.Query); err != nil {
 		return out, err
 	}
 	reply, err := x.find(ctx, r)

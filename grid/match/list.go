@@ -7,6 +7,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/directory"
+	"github.com/thronggrid/throng/grid/internal/query"
 	"github.com/thronggrid/throng/grid/presence"
 )
 
@@ -32,8 +33,11 @@ type lists struct{ calls grid.Calls }
 // list serves List. The directory stores rounded sizes for large matches, so list searches with a
 // rounded minimum, reads the exact sizes from the matches' slots, and filters again.
 func (l lists) list(
-	ctx context.Context, _ *grid.Caller, s *directory.Search,
+	ctx context.Context, c *grid.Caller, s *directory.Search,
 ) (directory.Page, error) {
+	if err := query.CheckOperators(c, s.Query); err != nil {
+		return directory.Page{}, err
+	}
 	rounded := *s
 	rounded.Min = directory.Round(s.Min)
 	wrongSize := func(e directory.Entry) bool {

@@ -75,7 +75,8 @@ type adder struct{ *grid.Services }
 func prepareAdd(c *grid.Caller, in *pack.Cursor, n int, out []byte) (key, body []byte, err error) {
 	t, err := readTicket(in, n, ticketFields)
 	if err == nil {
-		err = cmp.Or(c.Limits.CheckMetadata(len(t.Properties)), c.CheckSession())
+		err = cmp.Or(c.Limits.CheckMetadata(len(t.Properties)), c.CheckSession(),
+			t.checkOperators(c))
 	}
 	if err != nil {
 		return nil, out, err
@@ -118,6 +119,9 @@ const putsMax = 4
 func (s adder) addParty(
 	ctx context.Context, c *grid.Caller, r *PartyRequest,
 ) (_ struct{}, _ error) {
+	if err := r.checkOperators(c); err != nil {
+		return struct{}{}, err
+	}
 	return struct{}{}, s.retryWhileMatched(ctx, func() error { return s.put(ctx, c, r) })
 }
 

@@ -175,6 +175,16 @@ func (t *Ticket) checkTexts() error {
 	return checkProperties(t.Properties)
 }
 
+// checkOperators applies query.CheckOperators to all queries of the ticket.
+func (t *Ticket) checkOperators(c *grid.Caller) error {
+	for stage := range 1 + len(t.Wider) {
+		if err := query.CheckOperators(c, t.queryAt(stage)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // checkProperties validates a ticket's properties. It runs on an event loop for every ticket, so it
 // does not allocate for typical input.
 func checkProperties(text string) error {

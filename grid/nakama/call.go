@@ -100,6 +100,7 @@ func (m *Method) Serve(
 	c *Call, hook *call.Hook, request any, encoded []byte,
 ) (reply any, err error) {
 	c.Caller.Heard = true // the handler's operations must not run hooks again
+	c.Caller.Nakama = true
 	if hook == nil {
 		return m.Handle(c, request)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/friend"
+	"github.com/thronggrid/throng/grid/internal/query"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/session"
 )
@@ -93,8 +94,11 @@ func (s service) mayMeet(ctx context.Context, who grid.ID, p *Party) error {
 }
 
 func (s service) list(
-	ctx context.Context, _ *grid.Caller, q *directory.Search,
+	ctx context.Context, c *grid.Caller, q *directory.Search,
 ) (directory.Page, error) {
+	if err := query.CheckOperators(c, q.Query); err != nil {
+		return directory.Page{}, err
+	}
 	return directory.Find(ctx, s.Calls, grid.StreamParty, q)
 }
 

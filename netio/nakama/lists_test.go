@@ -48,6 +48,7 @@ func TestListsToJoin(t *testing.T) {
 	l.as("bob", "GET /v2/party?limit=10&query=%2Blabel.map:cave", "")(200, parties(cave))
 	l.as("bob", "GET /v2/party?open=false", "")(200, parties(hill, plain))
 	l.as("bob", "GET /v2/party?query=%2Blabel.map:sea", "")(200, object{})
+	l.as("bob", "GET /v2/party?query=%2Blabel.map:cave+AND+(x)", "")(200, parties(cave)) // text, as on Nakama
 	first := l.ask("GET /v2/party?limit=2", "", "Authorization", "Bearer "+l.tokens["bob"])
 	l.as("bob", "GET /v2/party?cursor="+textOf(t, first, "cursor"), "")(200, parties(plain))
 

@@ -24,6 +24,8 @@
 //
 // A \ escapes a space or any of + - = & | > < ! ( ) { } [ ] ^ " ~ * ? : \ /.
 //
+// There is no AND, OR or NOT, and brackets do not group: see CheckOperators.
+//
 // # Invariants
 //
 //	I1  Parsed queries and documents are immutable and safe for concurrent use.

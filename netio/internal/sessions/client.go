@@ -40,7 +40,7 @@ func (l *Loop) Caller(k *Client) *grid.Caller {
 	l.sender = grid.Caller{
 		User: k.User, Client: k.ID, Server: k.Is(conns.IsServer), Limits: o.Calls.StateLimits(),
 		Names: k.Names, Shadowed: s.shadowed, MutedUntil: s.mutedUntil, Heard: true,
-		Session: k.Session, Origin: o.Origin, Conn: k.Number(),
+		Session: k.Session, Origin: o.Origin, Conn: k.Number(), Nakama: k.Translator() != nil,
 	}
 	return &l.sender
 }

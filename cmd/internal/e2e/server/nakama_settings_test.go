@@ -78,7 +78,7 @@ func TestNakamaSettings(t *testing.T) {
 	})
 
 	const ticket = `{"cid":"3","matchmaker_add":{"min_count":2,"max_count":4,"query":"*"}}`
-	ann.hears(strings.Replace(ticket, "*", "+properties.nobody:1", 1), `"matchmaker_ticket"`)
+	ann.hears(strings.Replace(ticket, "*", "+properties.nobody:1 AND (as on Nakama)", 1), `"matchmaker_ticket"`)
 	ann.hears(ticket, `"error"`)
 	bob.hears(ticket, `"matchmaker_matched"`)
 
