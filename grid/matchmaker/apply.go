@@ -164,6 +164,13 @@ func (p *pool) Rewind(t *grid.Turn, _ int64) {
 			p.remove(t, n)
 		}
 	}
+	for _, e := range p.tickets.Values() {
+		if e.restsUntil > t.Stamp {
+			rested := *e
+			rested.restsUntil = 0
+			p.tickets.Set(e.number, &rested)
+		}
+	}
 	for _, key := range p.due.Keys() {
 		x, _ := p.players.get(grid.ID([]byte(key[8:])))
 		p.release(x)

@@ -322,7 +322,14 @@ func (nodesReply) Codec() pack.Codec[nodesReply] {
 
 // append appends r to b as a msgpack array.
 func (r *entry) append(b []byte) []byte {
-	b = pack.AppendArray(b, 11)
+	n := 11
+	if r.failures != 0 {
+		n = 12
+	}
+	if r.restsUntil != 0 {
+		n = 13
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.Ticket.ID[:])
 	b = pack.AppendString(b, r.Ticket.Query)
 	b = pack.AppendString(b, r.Ticket.Properties)
@@ -341,6 +348,12 @@ func (r *entry) append(b []byte) []byte {
 	b = pack.AppendArray(b, len(r.members))
 	for i2 := range r.members {
 		b = party.AppendMember(b, r.members[i2])
+	}
+	if n > 11 {
+		b = pack.AppendUint(b, uint64(r.failures))
+	}
+	if n > 12 {
+		b = pack.AppendInt(b, r.restsUntil)
 	}
 	return b
 }
@@ -381,6 +394,14 @@ func (r *entry) decode(in *pack.Cursor) (err error) {
 		list = append(list, e)
 	}
 	r.members = list
+	if more >= 1 {
+		more -= 1
+		r.failures = int(min(in.Uint(), uint64(math.MaxInt32)))
+		if more >= 1 {
+			more -= 1
+			r.restsUntil = in.Int()
+		}
+	}
 	if err = in.End(more); err != nil {
 		return err
 	}

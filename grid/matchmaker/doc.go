@@ -25,7 +25,7 @@
 //  3. The pool accepts a group if all its tickets are still waiting, and removes the players'
 //     other tickets.
 //  4. The Matcher calls Hooks.Matched, if it is set, to choose the match id. Until then the
-//     match is unnamed.
+//     match is unnamed. If the hook fails, the tickets return to the pool; see requeue.go.
 //  5. The pool pushes the match to each player, and repeats the push until the player confirms
 //     it.
 //

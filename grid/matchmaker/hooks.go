@@ -26,6 +26,7 @@ const (
 // their own errors.
 type Hooks struct {
 	// Matched returns the id of the match for a group of tickets, or zero for a new relayed match.
+	// If it returns Failed, the tickets go back to the pool.
 	// If the node dies before the result is stored, the next leader calls Matched again, but
 	// players receive only one result. It must be safe for concurrent use.
 	Matched func(ctx context.Context, tickets []Entrant) grid.ID
@@ -45,7 +46,9 @@ func (m *Matcher) allTickets() (groups [][]*waiter) {
 		m.nextOffer = now + time.Second.Microseconds()
 		numbers := slices.Sorted(maps.Keys(m.tickets))
 		for _, number := range numbers[:min(len(numbers), OfferedMax)] {
-			groups = append(groups, []*waiter{m.tickets[number]})
+			if w := m.tickets[number]; w.restsUntil <= now {
+				groups = append(groups, []*waiter{w})
+			}
 		}
 	}
 	return groups

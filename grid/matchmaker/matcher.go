@@ -59,13 +59,14 @@ type Matcher struct {
 	cut     map[int64]bool         // tickets with an interrupted search to resume
 	// count is how far the Matcher has read in the pool's log of removed tickets (see journal), or
 	// -1 before the first read.
-	count           int64
-	last            int64         // number of the newest ticket read from the pool
-	unnamed         int64         // number of the last match that needs Hooks.Matched
-	named           int64         // number of the last match passed to Hooks.Matched
-	naming          chan struct{} // semaphore for calls to Hooks.Matched
-	nextOffer       int64         // when Hooks.All is next due
-	skipBlocksUntil int64         // blocks between players are ignored until this time
+	count     int64
+	last      int64         // number of the newest ticket read from the pool
+	unnamed   int64         // number of the last match that needs Hooks.Matched
+	named     int64         // number of the last match passed to Hooks.Matched
+	naming    chan struct{} // semaphore for calls to Hooks.Matched
+	nextOffer int64         // when Hooks.All is next due
+	// no search starts before this time, because the players' blocks could not be read
+	awaitsBlocksUntil int64
 }
 
 // Start starts a node's Matcher.
@@ -87,7 +88,8 @@ func RunOnce(ctx context.Context, o Options) error {
 		m.done.Wait()
 		// If one player in a group has blocked another, the group's tickets need another search.
 		next, found := m.due.Min()
-		if err != nil || !more && (!found || next.due != 0) {
+		finished := !more && (!found || next.due != 0)
+		if err != nil || finished || m.awaitsBlocksUntil != 0 {
 			return err
 		}
 	}
@@ -172,7 +174,7 @@ func (m *Matcher) follow(ctx context.Context) error {
 		for _, e := range c.renamed {
 			if w := m.tickets[e.number]; w != nil {
 				w.members = e.members
-			} else if e.number <= m.last { // it was paused
+			} else if e.number <= m.last { // it was paused, or has returned from a failed match
 				c.added = append(c.added, e)
 			}
 		}

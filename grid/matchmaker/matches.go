@@ -50,7 +50,11 @@ func (p *pool) take(t *grid.Turn, c takeCommand) (r takeReply, _ error) {
 		if m.left = countPlayers(m.tickets); m.left == 0 || len(m.tickets) < len(g.tickets) {
 			continue
 		}
-		if p.createMatch(t, m); !c.scripted {
+		if c.scripted && t.FeatureLevel >= requeueLevel {
+			m.others = p.cancelledBy(&m)
+		}
+		p.createMatch(t, m)
+		if !c.scripted {
 			p.announce(t, p.made, m)
 		}
 	}
@@ -107,6 +111,10 @@ func (p *pool) name(t *grid.Turn, c nameCommand) error {
 		return nil
 	}
 	m, _ := p.matches.Get(c.number)
+	if c.id == Failed() && t.FeatureLevel >= requeueLevel {
+		p.requeue(t, c.number, m)
+		return nil
+	}
 	if c.id != (grid.ID{}) {
 		m.id, m.named = c.id, true
 	}
@@ -117,6 +125,7 @@ func (p *pool) name(t *grid.Turn, c nameCommand) error {
 // announce pushes a new match to its players, once the match's id is final.
 func (p *pool) announce(t *grid.Turn, number int64, m pendingMatch) {
 	m.time = t.Stamp
+	m.others = nil
 	p.matches.Set(number, m)
 	p.unnamed.Delete(number)
 	for _, e := range m.tickets {

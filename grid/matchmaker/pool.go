@@ -40,6 +40,9 @@ type entry struct {
 	number  int64    // the slot's timestamp when the ticket was added; also the ticket's key
 	party   grid.ID  `codec:"id"`
 	members []Member // the member who added the ticket comes first
+	// how often Hooks.Matched has failed for this ticket; see requeue.go
+	failures   int   `codec:"size,omitempty"`
+	restsUntil int64 `codec:"omitempty"` // it is not matched before this time
 }
 
 // pendingMatch is a match that some player has not confirmed yet.
@@ -49,6 +52,8 @@ type pendingMatch struct {
 	time    int64 // when the match was announced; 0 while waiting for Hooks.Matched
 	tickets []*entry
 	left    int // number of players yet to confirm
+	// the players' other tickets, which return to the pool if Hooks.Matched fails
+	others []*entry
 }
 
 func (m *pendingMatch) propertyBytes() (n int) {

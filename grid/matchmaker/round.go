@@ -24,9 +24,9 @@ const (
 	seedSteps       = 100 // fixed cost of each search, counted towards roundStepsMax
 )
 
-// If looking up blocked players fails or takes longer than blocksWaitMax, the Matcher ignores
-// blocks for the duration skipBlocksFor.
-const blocksWaitMax, skipBlocksFor = time.Second, 10 * time.Second
+// If looking up blocked players fails or takes longer than blocksWaitMax, no match is made, and the
+// Matcher searches again after blocksRetryDelay.
+const blocksWaitMax, blocksRetryDelay = 5 * time.Second, time.Second
 
 // round searches for partners for the tickets whose search is due, and proposes the resulting
 // matches to the pool. It reports whether more searches are due.
@@ -36,9 +36,11 @@ func (m *Matcher) round(ctx context.Context) (more bool, _ error) {
 	}
 	hooks := m.Hooks()
 	var groups [][]*waiter
-	if hooks.All {
+	switch {
+	case m.Clock.Micros() < m.awaitsBlocksUntil:
+	case hooks.All:
 		groups = m.allTickets()
-	} else {
+	default:
 		groups, more = m.searchDue(hooks.Override != nil)
 	}
 	if hooks.Override != nil && len(groups) > 0 {
@@ -76,6 +78,10 @@ func (m *Matcher) searchDue(choice bool) (groups [][]*waiter, more bool) {
 		w := m.nextDue(s.now)
 		if w == nil {
 			return groups, false
+		}
+		if w.restsUntil > s.now {
+			m.schedule(w, w.restsUntil)
+			continue
 		}
 		if s.isBusy(w) {
 			// The player is already in a proposed group. Postpone this search, which is needed only
@@ -140,21 +146,25 @@ func pairs(group []*waiter, f func(a *waiter, users [2]grid.ID)) {
 // unblocked drops the proposed groups in which one player has blocked another. It records each
 // block on a ticket, so that later searches avoid the pair. Blocks are rare, so they are looked up
 // per group rather than for every new ticket.
+// While the blocks cannot be read, it drops all groups, whose tickets keep waiting.
 func (m *Matcher) unblocked(ctx context.Context, groups [][]*waiter) [][]*waiter {
-	if m.Records == nil || len(groups) == 0 || m.Clock.Micros() < m.skipBlocksUntil {
+	if m.Records == nil {
 		return groups
 	}
 	var asked [][2]grid.ID
 	for _, g := range groups {
 		pairs(g, func(_ *waiter, users [2]grid.ID) { asked = append(asked, users) })
 	}
+	if len(asked) == 0 {
+		return groups
+	}
 	ctx, cancel := context.WithTimeout(ctx, blocksWaitMax)
 	defer cancel()
 	blocks, err := friend.Apart(ctx, m.Records, asked)
 	if err != nil && !errors.Is(err, record.ErrNone) {
-		m.skipBlocksUntil = m.Clock.Micros() + skipBlocksFor.Microseconds()
-		m.Log.Warn("matchmaker cannot read player blocks; ignoring them temporarily",
-			"for", skipBlocksFor, "error", err)
+		m.awaitsBlocksUntil = m.Clock.Micros() + blocksRetryDelay.Microseconds()
+		m.Log.Warn("matchmaking waits, because player blocks cannot be read", "error", err)
+		return nil
 	}
 	if len(blocks) == 0 {
 		return groups

@@ -94,7 +94,7 @@ func (s *search) choose(players int) {
 func (s *search) gather(r *roles) (players int) {
 	seed, limit := s.seed, s.limit()
 	s.each(limit, func(w *waiter) (taken bool) {
-		if s.isBusy(w) {
+		if s.isBusy(w) || w.restsUntil > s.now {
 			return false
 		}
 		score, is := s.compatible(seed, w)

@@ -31,10 +31,15 @@ func (p *pool) Encode(e *pack.Encoder) {
 	end(appendList(pack.AppendInt(b, p.made), p.last, appendWaited))
 	p.tickets.Scan(func(_ int64, t *entry) bool { return end(t.append(e.Begin())) })
 	p.matches.Scan(func(number int64, m pendingMatch) bool {
-		b := pack.AppendBytes(pack.AppendInt(pack.AppendArray(e.Begin(), 5), number), m.id[:])
+		fields := 5 + min(len(m.others), 1)
+		b := pack.AppendBytes(pack.AppendInt(pack.AppendArray(e.Begin(), fields), number), m.id[:])
 		b = pack.AppendInt(pack.AppendBool(b, m.named), m.time)
-		end(pack.AppendInt(b, int64(len(m.tickets))))
-		for _, t := range m.tickets {
+		b = pack.AppendInt(b, int64(len(m.tickets)))
+		if len(m.others) > 0 {
+			b = pack.AppendInt(b, int64(len(m.others)))
+		}
+		end(b)
+		for _, t := range slices.Concat(m.tickets, m.others) {
 			end(t.append(e.Begin()))
 		}
 		return e.Err() == nil
@@ -124,12 +129,18 @@ func (p *pool) decodeMatch(d *pack.Decoder) (err error) {
 	m.id, err = readID(in)
 	m.named, m.time = in.Bool(), in.Int()
 	count := in.Uint()
-	for err = cmp.Or(err, in.End(more)); err == nil && count > 0; count-- {
-		var e *entry
-		e, err = readEntry(d.Next())
-		m.tickets = append(m.tickets, e)
+	var others uint64
+	if more > 0 {
+		others = in.Uint()
+		more--
 	}
-	if err != nil {
+	if err := cmp.Or(err, in.End(more)); err != nil {
+		return err
+	}
+	if m.tickets, err = readEntries(d, count); err != nil {
+		return err
+	}
+	if m.others, err = readEntries(d, others); err != nil {
 		return err
 	}
 	last, _, _ := p.matches.Max()
@@ -141,6 +152,17 @@ func (p *pool) decodeMatch(d *pack.Decoder) (err error) {
 		p.unnamed.Insert(number)
 	}
 	return nil
+}
+
+func readEntries(d *pack.Decoder, count uint64) (all []*entry, _ error) {
+	for range count {
+		e, err := readEntry(d.Next())
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, e)
+	}
+	return all, nil
 }
 
 func (p *pool) decodePlayer(d *pack.Decoder) error {

@@ -26,6 +26,7 @@ type world struct {
 	pool    *pool
 	matcher *Matcher
 	hooks   Hooks
+	level   uint64
 	now     int64
 	drawn   uint64
 	ended   map[grid.SessionID]bool
@@ -105,7 +106,7 @@ func (w *world) turn(do func(*grid.Turn)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.now++
-	t := &grid.Turn{Stamp: w.now, Outbox: w, Addresses: w, Effects: new(grid.Effects)}
+	t := &grid.Turn{Stamp: w.now, Outbox: w, Addresses: w, Effects: new(grid.Effects), FeatureLevel: w.level}
 	do(t)
 	for _, p := range t.Effects.Pushes {
 		if in := pack.NewCursor(t.Effects.Of(p.Body)); p.Kind == KindMatched {

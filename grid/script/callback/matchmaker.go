@@ -32,7 +32,8 @@ func (s *Set) Matchmaker() (h matchmaker.Hooks) {
 }
 
 // matched calls the script's matchmaker_matched hook, and returns the ID of the match that the hook
-// chose. If the script fails, the players get a relayed match, as on Nakama.
+// chose. Unlike on Nakama, a failure gives no relayed match, which would be without the game's
+// rules.
 func (s *Set) matched(ctx context.Context, tickets []matchmaker.Entrant) (id grid.ID) {
 	err := s.Runtime.Enter(ctx, matchedKey, func(vm nk.VM, run Run) error {
 		var arg any = tickets
@@ -53,10 +54,13 @@ func (s *Set) matched(ctx context.Context, tickets []matchmaker.Entrant) (id gri
 		}
 		return nil
 	})
-	if err != nil && ctx.Err() == nil {
+	if err == nil {
+		return id
+	}
+	if ctx.Err() == nil {
 		_ = s.Runtime.Fail("matchmaker_matched", err) // logs the error; clients do not see it
 	}
-	return id
+	return matchmaker.Failed()
 }
 
 // Choice is the argument of a Go function that chooses matches. A group lists indexes of tickets.

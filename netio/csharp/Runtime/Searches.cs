@@ -30,6 +30,8 @@ namespace Throng
     {
         /// <summary>The server does not report a lost ticket, so its tickets are read at this interval.</summary>
         private const double CheckEvery = 5000;
+        // A ticket that has returned to the pool rests for at least half a second, and is removed within that time.
+        private const double FollowEvery = 250;
 
         private readonly Client _client;
         private readonly Dictionary<Guid, (Alarm Alarm, CancellationToken Cancel)> _waiting = new();
@@ -83,8 +85,28 @@ namespace Throng
         public Guid[] Tickets => _waiting.Keys.ToArray();
 
         /// <summary>The request fails if the ticket was never added, or was matched, which raises an event.</summary>
-        public void Remove(Guid ticket) =>
-            _ = _client.Background(_client.Matchmaker.RemoveAsync(ticket), mayFail: true);
+        public void Remove(Guid ticket) => _ = _client.Background(RemoveOrFollow(ticket), mayFail: true);
+
+        // A matched ticket returns to the pool if the game's callback fails, and must then be removed again.
+        private Task<bool> RemoveOrFollow(Guid ticket) => _client.Loop.Run(async () =>
+        {
+            while (true)
+            {
+                try
+                {
+                    await _client.Matchmaker.RemoveAsync(ticket);
+                    return true;
+                }
+                catch (ThrongException e) when (e.Reason == Reasons.MatchmakerNoTicket) { }
+                var status = await _client.Own.Matchmaker.GetAsync();
+                while (status.Deciding)
+                {
+                    await new Alarm().Wait(FollowEvery);
+                    status = await _client.Own.Matchmaker.GetAsync();
+                }
+                if (!status.Tickets.Contains(ticket)) return false;
+            }
+        });
 
         private Task Add(Guid id, Ticket t, Guid? party, CancellationToken cancel) => party is { } of
             ? _client.Matchmaker.AddPartyAsync(id, of, t.Query, t.Properties, t.Min, t.Max ?? t.Min, t.Multiple,

@@ -10,6 +10,8 @@ export type Ticket = Omit<MatchmakerTicket, "id">;
 
 /** The server does not report a lost ticket, so its tickets are read at this interval. */
 const CHECK_EVERY = 5000;
+/** A ticket that has returned to the pool rests for at least half a second, and is removed within that time. */
+const FOLLOW_EVERY = 250;
 
 interface Search {
   ticket: string;
@@ -75,7 +77,22 @@ export class Matchmaker {
 
   /** The request fails if the ticket was never added, or was matched. A match then arrives as an event. */
   remove(ticket: string): void {
-    this.session.api.matchmaker.remove({ ticket }).catch(() => {});
+    this.removeOrFollow(ticket).catch(() => {});
+  }
+
+  /** A matched ticket returns to the pool if the game's callback fails, and must then be removed again. */
+  private async removeOrFollow(ticket: string): Promise<void> {
+    try {
+      return await this.session.api.matchmaker.remove({ ticket });
+    } catch (error) {
+      if (toError(error).reason !== "matchmaker.no_ticket") return;
+    }
+    for (;;) {
+      const { tickets, deciding } = await this.session.internal.matchmaker.get({});
+      if (tickets.includes(ticket)) return this.removeOrFollow(ticket);
+      if (!deciding) return;
+      await new Alarm().wait(FOLLOW_EVERY);
+    }
   }
 
   private async lost(ticket: string, signal?: AbortSignal): Promise<boolean> {

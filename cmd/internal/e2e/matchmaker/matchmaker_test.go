@@ -158,11 +158,11 @@ func aNamedMatch(s *scenario) {
 	}
 }
 
-// aBrokenHook checks that matched players get a relayed match if the Lua hook that picks their match returns an invalid
-// id.
+// aBrokenHook checks that players are matched again if the Lua hook that picks their match fails, as it does once here.
 func aBrokenHook(s *scenario) {
-	const more = `,"match":"no id"`
-	if m := s.together(s.queue("ann", 2, more), s.queue("bob", 2, more)); m.Named {
+	id := grid.ID{4, 5, 6}
+	more := fmt.Sprintf(`,"match":"%v."`, id)
+	if m := s.together(s.queue("ann", 2, more), s.queue("bob", 2, more)); !m.Named || m.Match != id {
 		s.Errorf("%+v", m)
 	}
 }

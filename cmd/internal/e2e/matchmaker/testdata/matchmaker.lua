@@ -3,6 +3,10 @@ local nk = require("nakama")
 nk.register_matchmaker_matched(function(context, entries)
   assert(context.execution_mode == "matchmaker" and #entries >= 2)
   assert(entries[1].presence.user_id ~= entries[2].presence.user_id)
+  if entries[1].properties.mode == "broken" and not nk.localcache_get("has failed") then
+    nk.localcache_put("has failed", true)
+    return "no id"
+  end
   return entries[1].properties.match
 end)
 

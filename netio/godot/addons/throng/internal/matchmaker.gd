@@ -12,6 +12,8 @@ const Latch := preload("latch.gd")
 
 # The server does not report a lost ticket, so its tickets are read at this interval.
 const CHECK_EVERY := 5000.0
+# A ticket that has returned to the pool rests for at least half a second, and is removed by then.
+const FOLLOW_EVERY := 250.0
 
 var searches: Dictionary[String, Search] = {} # by ticket
 
@@ -65,7 +67,16 @@ func find(ticket: ThrongTicket, cancel: ThrongCancel, party := "") -> ThrongApi.
 
 # The request fails if the ticket was never added, or was matched. A match then arrives as a push.
 func remove(ticket: String) -> void:
-	_api.matchmaker.remove(ticket)
+	var result := await _api.matchmaker.remove(ticket)
+	if not result.error or result.error.reason != ThrongError.MATCHMAKER_NO_TICKET:
+		return
+	# A matched ticket returns to the pool if the game's callback fails.
+	var status := await _internal.matchmaker.fetch()
+	while not status.error and status.deciding:
+		await Alarm.new().wait(FOLLOW_EVERY)
+		status = await _internal.matchmaker.fetch()
+	if not status.error and ticket in status.tickets:
+		remove(ticket)
 
 
 # Makes the searches check their tickets now.
