@@ -44,6 +44,9 @@ func CheckFlags(cmd *cobra.Command, args []string) error {
 	if cmd.DisableFlagParsing {
 		return nil
 	}
+	if err := checkNotEmpty(cmd); err != nil {
+		return err
+	}
 	var warnings []string
 	for _, name := range repeatedFlags(cmd.Flags(), args) {
 		if _, refuses := cmd.Flags().Lookup(name).Annotations[choosesPlayers]; refuses {
@@ -73,6 +76,30 @@ func CheckFlags(cmd *cobra.Command, args []string) error {
 func FlagWarnings(cmd *cobra.Command) []string {
 	warnings, _ := cmd.Context().Value(warningsKey{}).([]string)
 	return warnings
+}
+
+// checkNotEmpty refuses an empty value, as from an unset shell variable, for a flag that narrows an
+// admin command. It would count as omitted, and so select every player, board or version.
+func checkNotEmpty(cmd *cobra.Command) error {
+	if !slices.Contains(strings.Fields(cmd.CommandPath()), "admin") {
+		return nil
+	}
+	for _, name := range []string{
+		"board", "collection", "function", "players", "role", "user", "version",
+	} {
+		f := cmd.Flags().Lookup(name)
+		if f == nil || !f.Changed {
+			continue
+		}
+		values := []string{f.Value.String()}
+		if list, is := f.Value.(pflag.SliceValue); is {
+			values = list.GetSlice()
+		}
+		if len(values) == 0 || slices.Contains(values, "") {
+			return exit.Usagef("--%s is empty: give a value, or omit the flag", name)
+		}
+	}
+	return nil
 }
 
 // repeatedFlags returns the names of the flags that take one value, but have different ones.

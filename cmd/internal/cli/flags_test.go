@@ -57,3 +57,23 @@ func TestCheckFlags(t *testing.T) {
 		}
 	}
 }
+
+func TestEmptyFlagsSelectNothing(t *testing.T) {
+	for line, refused := range map[string]bool{
+		"admin --players=": true, "admin --board a --board=": true, "admin --board a --players b": false,
+		"admin --reason=": false, "admin": false,
+	} {
+		admin := &cobra.Command{Use: "admin", Run: func(*cobra.Command, []string) {}}
+		admin.Flags().String("players", "", "")
+		admin.Flags().String("reason", "", "")
+		admin.Flags().StringArray("board", nil, "")
+		args := strings.Fields(line)
+		root := &cobra.Command{SilenceUsage: true, SilenceErrors: true,
+			PersistentPreRunE: func(c *cobra.Command, _ []string) error { return CheckFlags(c, args) }}
+		root.AddCommand(admin)
+		root.SetArgs(args)
+		if err := root.Execute(); (err != nil) != refused {
+			t.Errorf("%s: %v", line, err)
+		}
+	}
+}

@@ -91,6 +91,10 @@ type CreateStaffRequest struct {
 }
 
 func createStaff(c *route.Call, q *CreateStaffRequest) (StaffAccount, error) {
+	if q.Scopes != nil && len(q.Scopes) == 0 {
+		return StaffAccount{}, fault.New(fault.InvalidArgument,
+			"the list of scopes is empty: omit it to give all of the role's scopes")
+	}
 	hash, err := hashPassword(c, q.Password)
 	if err = cmp.Or(q.Role.Check(), err); err != nil {
 		return StaffAccount{}, err
@@ -111,11 +115,17 @@ type UpdateStaffRequest struct {
 	Disabled   *bool      `json:"disabled,omitempty" audit:"detail"`
 	ResetCodes bool       `json:"reset_codes,omitempty" audit:"detail"`
 	Logout     bool       `json:"logout,omitempty" audit:"detail"` // end all sessions
-	// Scopes replaces StaffAccount.Scopes. An empty list removes the limit.
+	// Scopes replaces StaffAccount.Scopes. It must not be empty.
 	Scopes *[]route.Scope `json:"scopes,omitempty" audit:"detail"`
+	// AllScopes removes the limit, so that the account has all scopes of its role.
+	AllScopes bool `json:"all_scopes,omitempty" audit:"detail"`
 }
 
 func updateStaff(c *route.Call, q *UpdateStaffRequest) (updated StaffAccount, err error) {
+	if q.Scopes != nil && (len(*q.Scopes) == 0 || q.AllScopes) {
+		return updated, fault.New(fault.InvalidArgument,
+			"list at least one scope, or else set all_scopes (--all-scopes) to remove the limit")
+	}
 	var hash []byte
 	if q.Password != "" {
 		c.Detail("password_changed", true)
@@ -136,6 +146,9 @@ func updateStaff(c *route.Call, q *UpdateStaffRequest) (updated StaffAccount, er
 		m.Role, m.Disabled = cmp.Or(q.Role, m.Role), *cmp.Or(q.Disabled, &m.Disabled)
 		if hash != nil || q.ResetCodes || q.Logout || m.Disabled {
 			m.Sessions = nil
+		}
+		if q.AllScopes {
+			m.Scopes = nil
 		}
 		err := m.Role.Check()
 		if err == nil && q.Scopes != nil {

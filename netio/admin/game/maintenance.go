@@ -86,46 +86,104 @@ func getMaintenance(c *route.Call, _ *route.Empty) (Maintenance, error) {
 	return m, nil
 }
 
-// CloseRequest closes the game, or replaces the details of its closure.
+// CloseRequest closes the game, or edits its closure. Omitted fields keep their values.
 type CloseRequest struct {
-	Message string `json:"message,omitempty" audit:"detail"`
-	// Starts is when players are refused. By default that is after the grace time.
+	Message *string `json:"message,omitempty" audit:"detail"`
+	// Starts is when players are refused. For a new closure, it defaults to after the grace time.
 	Starts time.Time `json:"starts,omitzero" audit:"detail"`
-	Ends   time.Time `json:"ends,omitzero" audit:"detail"` // only for the players' information
+	// Now starts the grace time now. It replaces a planned closure, and keeps none of its details.
+	Now  bool      `json:"now,omitempty" audit:"detail"`
+	Ends time.Time `json:"ends,omitzero" audit:"detail"` // only for the players' information
+	// NoEnd removes the expected end.
+	NoEnd bool `json:"no_end,omitempty"`
 	// GraceSeconds is how long before Starts the matches are told to end.
-	GraceSeconds *int     `json:"grace_seconds,omitempty"`
-	Testers      []string `json:"testers,omitempty" audit:"detail"` // user ids or usernames
+	GraceSeconds *int      `json:"grace_seconds,omitempty"`
+	Testers      *[]string `json:"testers,omitempty" audit:"detail"` // user ids or usernames
+}
+
+func (q *CloseRequest) check() error {
+	switch s := q.GraceSeconds; {
+	case s != nil && (*s < 0 || *s > 86_400):
+		return invalid("the grace time must be from 0 seconds to a day")
+	case q.Testers != nil && len(*q.Testers) > maintenance.TestersMax:
+		return invalid("list up to %d testers", maintenance.TestersMax)
+	case q.Now && !q.Starts.IsZero():
+		return invalid("give either a start or now")
+	case q.NoEnd && !q.Ends.IsZero():
+		return invalid("give either an expected end or no_end")
+	}
+	return nil
+}
+
+// apply returns the closure that results from the request, except for new testers.
+func (q *CloseRequest) apply(
+	c maintenance.Closure, grace time.Duration, now time.Time,
+) (_ maintenance.Closure, err error) {
+	isPlanned := c.Starts-c.Grace > now.UnixMicro()
+	if isPlanned && *q == (CloseRequest{}) {
+		return c, invalid("a closure is planned for %s: to close the game now, set now (--now)",
+			timeOf(c.Starts).Format(time.RFC3339))
+	}
+	if c.Starts == 0 || isPlanned && q.Now {
+		c = maintenance.Closure{Grace: grace.Microseconds()}
+	}
+	if q.GraceSeconds != nil {
+		c.Grace = int64(*q.GraceSeconds) * time.Second.Microseconds()
+	}
+	if c.Starts, err = q.startOf(c, now); err != nil {
+		return c, err
+	}
+	switch {
+	case !q.Ends.IsZero() && q.Ends.UnixMicro() <= c.Starts:
+		return c, invalid("the expected end must be after the start")
+	case !q.Ends.IsZero():
+		c.Ends = q.Ends.UnixMicro()
+	case q.NoEnd || c.Ends <= c.Starts:
+		c.Ends = 0
+	}
+	c.Message = *cmp.Or(q.Message, &c.Message)
+	return c, nil
+}
+
+// startOf returns the new start of a closure, in Unix microseconds.
+func (q *CloseRequest) startOf(c maintenance.Closure, now time.Time) (int64, error) {
+	afterGrace := now.UnixMicro() + c.Grace
+	isClosed := c.Starts != 0 && c.Starts <= now.UnixMicro()
+	switch {
+	case isClosed && q.Starts.After(now):
+		return 0, invalid("the game is already closed: open it before you plan a closure")
+	case isClosed:
+		return c.Starts, nil
+	case q.Now:
+		return min(cmp.Or(c.Starts, afterGrace), afterGrace), nil
+	case q.Starts.IsZero():
+		return cmp.Or(c.Starts, afterGrace), nil
+	case q.Starts.Before(now.Add(-time.Minute)) || q.Starts.After(now.AddDate(1, 0, 0)):
+		return 0, invalid("the start has passed, or is over a year away")
+	}
+	return max(q.Starts.UnixMicro(), now.UnixMicro()), nil
 }
 
 func closeGame(c *route.Call, q *CloseRequest) (none route.Empty, _ error) {
-	grace, now := route.Service[Gates](c).Grace, time.Now()
-	if s := q.GraceSeconds; s != nil && (*s < 0 || *s > 86_400) {
-		return none, invalid("the grace time must be from 0 seconds to a day")
-	} else if s != nil {
-		grace = time.Duration(*s) * time.Second
+	if err := q.check(); err != nil {
+		return none, err
 	}
 	old, err := maintenance.Get(c, c.Calls)
-	starts := cmp.Or(q.Starts, now.Add(grace))
-	switch was := timeOf(old.Closure.Starts); {
-	case err != nil:
+	if err != nil {
 		return none, err
-	case len(q.Testers) > maintenance.TestersMax:
-		return none, invalid("list up to %d testers", maintenance.TestersMax)
-	case !was.IsZero() && was.Before(now) && q.Starts.After(now):
-		return none, invalid("the game is already closed: open it before you plan a closure")
-	case !was.IsZero() && (was.Before(now) || q.Starts.IsZero() && was.Before(starts)):
-		starts = was // a new message must not open the game for a moment
-	case starts.Before(now.Add(-time.Minute)) || starts.After(now.AddDate(1, 0, 0)):
-		return none, invalid("the start has passed, or is over a year away")
-	case starts.Before(now):
-		starts = now
 	}
-	closure := maintenance.Closure{Starts: starts.UnixMicro(), Grace: grace.Microseconds(),
-		Message: q.Message, Ends: max(q.Ends.UnixMicro(), 0)}
-	if !q.Ends.IsZero() && !q.Ends.After(starts) {
-		return none, invalid("the expected end must be after the start")
+	closure, err := q.apply(old.Closure, route.Service[Gates](c).Grace, time.Now())
+	if err == nil && q.Testers != nil {
+		closure.Testers, err = findTesters(c, *q.Testers)
 	}
-	for _, name := range q.Testers {
+	if err != nil {
+		return none, err
+	}
+	return none, closure.Store(c, c.Calls)
+}
+
+func findTesters(c *route.Call, names []string) (testers []grid.ID, err error) {
+	for _, name := range names {
 		var x *account.Account
 		if id, notID := grid.ParseID(name); notID == nil {
 			x, err = accounts(c).Get(c, id)
@@ -133,28 +191,39 @@ func closeGame(c *route.Call, q *CloseRequest) (none route.Empty, _ error) {
 			x, err = accounts(c).Named(c, name)
 		}
 		if err != nil {
-			return none, fault.New(fault.CodeOf(err), "the tester %.64q: %s", name,
+			return nil, fault.New(fault.CodeOf(err), "the tester %.64q: %s", name,
 				fault.Of(err).Message)
 		}
-		closure.Testers = append(closure.Testers, x.User)
+		testers = append(testers, x.User)
 	}
-	return none, closure.Store(c, c.Calls)
+	return testers, nil
 }
 
 func openGame(c *route.Call, _ *route.Empty) (route.Empty, error) {
 	return route.Empty{}, maintenance.Closure{}.Store(c, c.Calls)
 }
 
-// VersionRequest sets the oldest build that may connect. Without a version, all may.
+// VersionRequest sets the oldest build that may connect. Omitted fields keep their values.
 type VersionRequest struct {
-	Version string `json:"version,omitempty" audit:"detail"`
-	URL     string `json:"url,omitempty" audit:"detail"` // where players get the update
+	Version *string `json:"version,omitempty" audit:"detail"` // "none" lets all builds in
+	URL     *string `json:"url,omitempty" audit:"detail"`     // where players get the update
 }
 
-func requireVersion(c *route.Call, q *VersionRequest) (route.Empty, error) {
-	m := maintenance.Minimum(*q)
-	if number := strings.TrimLeft(m.Version, "vV"); number != "" {
+func requireVersion(c *route.Call, q *VersionRequest) (none route.Empty, _ error) {
+	isEmpty := q.Version != nil && *q.Version == ""
+	if isEmpty || *q == (VersionRequest{}) {
+		return none, invalid("give a version, or none to let all builds in")
+	}
+	old, err := maintenance.Get(c, c.Calls)
+	if err != nil {
+		return none, err
+	}
+	m := maintenance.Minimum{Version: *cmp.Or(q.Version, &old.Minimum.Version),
+		URL: *cmp.Or(q.URL, &old.Minimum.URL)}
+	if m.Version == "none" {
+		m = maintenance.Minimum{}
+	} else if number := strings.TrimLeft(m.Version, "vV"); number != "" {
 		m.Version = number
 	}
-	return route.Empty{}, m.Store(c, c.Calls)
+	return none, m.Store(c, c.Calls)
 }

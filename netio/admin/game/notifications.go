@@ -90,10 +90,11 @@ func listNotifications(c *route.Call, q *NotificationsRequest) (list Notificatio
 
 // NewNotification is a notification to send.
 type NewNotification struct {
-	Subject    string `json:"subject" audit:"detail"`
-	Content    string `json:"content,omitempty"` // a JSON object as text; the default is {}
-	Code       int32  `json:"code" audit:"detail"`
-	Persistent bool   `json:"persistent" audit:"detail"` // if false, only online players get it
+	Subject string `json:"subject" audit:"detail"`
+	Content string `json:"content,omitempty"` // a JSON object as text; the default is {}
+	Code    int32  `json:"code" audit:"detail"`
+	// Persistent stores the notification. Otherwise only online players get it.
+	Persistent bool `json:"persistent,omitempty" audit:"detail"`
 	// RequestID is any unique text. A persistent notification is delivered once for each id.
 	RequestID string `json:"request_id"`
 }

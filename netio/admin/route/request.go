@@ -1,6 +1,7 @@
 package route
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -38,7 +39,7 @@ func decodeRequest(r *http.Request, inQuery bool, q any) (err error) {
 	if inQuery {
 		err = decodeQuery(r.URL.RawQuery, fields, v)
 	} else {
-		err = decodeBody(r.Body, q)
+		err = decodeRequiring(r.Body, fields, q)
 	}
 	if err != nil {
 		return err
@@ -68,6 +69,27 @@ func ReadBody(body io.Reader) ([]byte, error) {
 
 // Limited is a request that can describe its size limit in its user's terms.
 type Limited interface{ Limit() string }
+
+// decodeRequiring is like decodeBody, but requires the flags that are not optional. An omitted one
+// would switch something off.
+func decodeRequiring(body io.Reader, fields []Field, q any) error {
+	isRequiredFlag := func(f Field) bool { return f.Type.Kind() == reflect.Bool && !f.Optional }
+	if !slices.ContainsFunc(fields, isRequiredFlag) {
+		return decodeBody(body, q)
+	}
+	var text bytes.Buffer
+	if err := decodeBody(io.TeeReader(body, &text), q); err != nil {
+		return err
+	}
+	var given map[string]any
+	_ = json.Unmarshal(text.Bytes(), &given) // it fails only for an empty body
+	for _, f := range fields {
+		if isRequiredFlag(f) && given[f.Name] == nil {
+			return invalid("%s is required", f.Name)
+		}
+	}
+	return nil
+}
 
 func decodeBody(body io.Reader, q any) error {
 	in := json.NewDecoder(transform.NewReader(body, encoding.UTF8Validator))

@@ -41,6 +41,9 @@ Nakama or the modules on Throng were running, grants the rewards again.`,
 		if q.From.IsZero() || q.Until.IsZero() {
 			return r, exit.Usagef("--from and --until are required")
 		}
+		if q.Prefix == "" && f.Changed("prefix") {
+			return r, exit.Usagef("--prefix is empty: omit it to select all boards")
+		}
 		if !*yes && !q.DryRun {
 			const warning = "Callbacks that have already run will run again."
 			if err := cli.Confirm(cmd, warning); err != nil {

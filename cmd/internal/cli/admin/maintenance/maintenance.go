@@ -26,9 +26,9 @@ opening. Staff, backends, scheduled jobs, matches that the modules created at
 startup and the stores' notifications are not affected.
 
 Without --at, the command returns when the game is closed, and the players'
-requests have finished. Repeat it to change the message, end, grace or testers;
-the rest is kept. To change a planned closure, repeat its --at. Otherwise the
-game closes now and the plan is dropped, after a confirmation on a terminal.`
+requests have finished. Repeat it to change the time, message, end, grace or
+testers; the rest is kept. To close the game although a closure is planned for
+later, give --now, which drops the plan.`
 
 // New returns the command group.
 func New() *cobra.Command {
@@ -57,84 +57,73 @@ func newClose() *cobra.Command {
 		Example: `  throng admin maintenance close --message 'Back soon.' --until 30m --tester ann
   throng admin maintenance close --at 2027-03-01T04:00:00Z --grace 5m`}
 	f := cmd.Flags()
-	f.StringVar(&q.Message, "message", "", "`text` for the players")
-	cli.TimeFlag(f, &q.Starts, "at", cli.FromNow, "when to close (default after the grace time)")
+	message := f.String("message", "", "`text` for the players")
+	cli.TimeFlag(f, &q.Starts, "at", cli.FromNow,
+		"when to close (default the planned time, or after the grace time)")
+	f.BoolVar(&q.Now, "now", false, "close after the grace time, instead of a planned closure")
 	cli.TimeFlag(f, &q.Ends, "until", cli.FromNow, "the expected end")
-	f.StringArrayVar(&q.Testers, "tester", nil, "a `player` who still gets in; may be repeated")
+	testers := f.StringArray("tester", nil, "a `player` who still gets in; may be repeated")
 	noTesters := f.Bool("no-testers", false, "remove all testers")
 	grace := f.Duration("grace", 0, "`time` for matches to end (default 2/5 of shutdown_timeout)")
-	sure := f.Bool("yes", false, "replace a planned closure without asking")
 	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, _ []string) (game.Maintenance, error) {
-			if *noTesters && q.Testers != nil {
+			switch {
+			case *noTesters && f.Changed("tester"):
 				return game.Maintenance{}, exit.Usagef("use either --tester or --no-testers")
+			case *noTesters:
+				q.Testers = &[]string{}
+			case f.Changed("tester"):
+				q.Testers = testers
 			}
-			if *noTesters {
-				q.Testers = []string{}
+			if f.Changed("message") {
+				q.Message = message
 			}
 			if f.Changed("grace") {
 				q.GraceSeconds = new(int(grace.Seconds()))
 			}
-			old, err := adminclient.Send(cmd.Context(), t, game.GetMaintenance, &route.Empty{})
-			if err != nil {
-				return old, err
-			}
-			if q.Starts.IsZero() && isPlanned(old) {
-				return replacePlan(cmd, t, &q, old, *sure)
-			}
-			inherit(&q, old)
-			if !q.Starts.IsZero() {
-				return change(cmd, t, game.CloseGame, &q, "")
-			}
-			return change(cmd, t, game.CloseGame, &q, "closing")
+			return closeGame(cmd, t, &q)
 		}, show)
 }
 
-// isPlanned reports whether a closure's grace time is more than a minute away.
-func isPlanned(m game.Maintenance) bool { return time.Until(m.Starts) > graceOf(m)+time.Minute }
+// closeGame sends the request. Unless the closure is for later, it waits until the game is closed.
+func closeGame(
+	cmd *cobra.Command, t *adminclient.Client, q *game.CloseRequest,
+) (game.Maintenance, error) {
+	if !q.Starts.IsZero() {
+		return change(cmd, t, game.CloseGame, q, "")
+	}
+	old, err := adminclient.Send(cmd.Context(), t, game.GetMaintenance, &route.Empty{})
+	if err != nil {
+		return old, err
+	}
+	if !isPlanned(old) {
+		return change(cmd, t, game.CloseGame, q, "closing")
+	}
+	if !q.Now {
+		edited, err := change(cmd, t, game.CloseGame, q, "")
+		if err == nil {
+			fmt.Fprintln(cmd.ErrOrStderr(),
+				"edited the planned closure; players can play until then, unless you give --now")
+		}
+		return edited, err
+	}
+	fmt.Fprintln(cmd.ErrOrStderr(), "replacing this planned closure; plan it again after opening:")
+	table := cli.NewTable(cmd.ErrOrStderr())
+	showClosure(table, old)
+	if err := table.Flush(); err != nil {
+		return old, err
+	}
+	return change(cmd, t, game.CloseGame, q, "closing")
+}
+
+// isPlanned reports whether a closure's grace time has yet to begin.
+func isPlanned(m game.Maintenance) bool { return time.Until(m.Starts) > graceOf(m) }
 
 func graceOf(m game.Maintenance) time.Duration {
 	if m.GraceSeconds == nil {
 		return 0
 	}
 	return time.Duration(*m.GraceSeconds) * time.Second
-}
-
-// replacePlan closes the game now. It keeps no detail of the planned closure, which is for other
-// work, and prints the plan so that the operator can enter it again.
-func replacePlan(
-	cmd *cobra.Command, t *adminclient.Client, q *game.CloseRequest, plan game.Maintenance,
-	sure bool,
-) (game.Maintenance, error) {
-	starts := plan.Starts.Format(time.RFC3339)
-	if !sure {
-		err := cli.ConfirmOnTerminal(cmd, "A closure is planned. To edit it, add --at "+starts+
-			".\nReplace it, and close the game now?")
-		if err != nil {
-			return plan, err
-		}
-	}
-	fmt.Fprintln(cmd.ErrOrStderr(), "replacing this planned closure; plan it again after opening:")
-	table := cli.NewTable(cmd.ErrOrStderr())
-	showClosure(table, plan)
-	if err := table.Flush(); err != nil {
-		return plan, err
-	}
-	return change(cmd, t, game.CloseGame, q, "closing")
-}
-
-// inherit keeps the details of an existing closure that q does not give.
-func inherit(q *game.CloseRequest, old game.Maintenance) {
-	q.Message = cmp.Or(q.Message, old.Message)
-	q.GraceSeconds = cmp.Or(q.GraceSeconds, old.GraceSeconds)
-	if q.Ends.IsZero() && old.Ends.After(q.Starts) {
-		q.Ends = old.Ends
-	}
-	if q.Testers == nil {
-		for _, user := range old.Testers {
-			q.Testers = append(q.Testers, grid.ID(user).String())
-		}
-	}
 }
 
 func newRequire() *cobra.Command {
@@ -144,25 +133,25 @@ func newRequire() *cobra.Command {
 			"The version 'none' lets all builds in. On a terminal, the command asks first.",
 		Example: "  throng admin maintenance require 1.4.2 --url https://example.com/update",
 		Args:    cli.Args(1, "want a version, or none")}
-	cmd.Flags().StringVar(&q.URL, "url", "", "`link` to the update (default the current link)")
+	url := cmd.Flags().String("url", "", "`link` to the update (default the current link)")
 	sure := cmd.Flags().Bool("yes", false, "skip the confirmation prompt")
 	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, args []string) (game.Maintenance, error) {
-			if args[0] == "none" {
+			q.Version = &args[0]
+			if cmd.Flags().Changed("url") {
+				q.URL = url
+			}
+			if args[0] == "none" || args[0] == "" {
 				return change(cmd, t, game.RequireVersion, &q, "")
 			}
-			q.Version = args[0]
 			old, err := adminclient.Send(cmd.Context(), t, game.GetMaintenance, &route.Empty{})
 			if err == nil && !*sure {
 				err = cli.ConfirmOnTerminal(cmd, fmt.Sprintf(
 					"The minimum version is %s. Disconnect and refuse all builds older than %s?",
-					cmp.Or(old.MinimumVersion, "none"), q.Version))
+					cmp.Or(old.MinimumVersion, "none"), args[0]))
 			}
 			if err != nil {
 				return old, err
-			}
-			if !cmd.Flags().Changed("url") {
-				q.URL = old.UpdateURL
 			}
 			return change(cmd, t, game.RequireVersion, &q, "")
 		}, show)

@@ -127,10 +127,11 @@ func newUpdate() *cobra.Command {
 		Example: "  throng admin staff update ann --role developer\n" +
 			"  throng admin staff update ann --reset-password --reset-codes"}
 	addRole(cmd, &q.Role, "")
-	scopes := addScopes(cmd, limitUsage+"; --scopes= removes the limit")
+	scopes := addScopes(cmd, limitUsage)
 	flags, file := cmd.Flags(), addPasswordFile(cmd)
 	reset := flags.Bool("reset-password", false, "set a random password and print it")
 	disabled := flags.Bool("disabled", false, "refuse logins; --disabled=false allows them again")
+	flags.BoolVar(&q.AllScopes, "all-scopes", false, "remove the limit that --scopes has set")
 	flags.BoolVar(&q.ResetCodes, "reset-codes", false, "remove the one-time codes")
 	flags.BoolVar(&q.Logout, "logout", false, "end all sessions")
 	return adminclient.NewCommand(cmd,

@@ -125,7 +125,7 @@ function AccountActions({ account }: { account: StaffAccount }) {
           <Action
             label="Remove the limit"
             description={`This gives ${name} all rights of the ${role} role.`}
-            run={() => api.staffUpdate({ name, scopes: [] })}
+            run={() => api.staffUpdate({ name, all_scopes: true })}
             done="The limit is removed"
           />
         )}

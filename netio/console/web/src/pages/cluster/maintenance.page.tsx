@@ -61,7 +61,9 @@ function Switch({ state, message, starts, ends, grace_seconds, testers }: Mainte
         danger="Players are warned now. At the start, their matches end and they are disconnected."
         fields={{
           message: field.text("Message", { initial: message }),
-          starts: field.time("Start (by default after the matches' grace time)", { initial: starts }),
+          starts: field.time(state === "open" ? "Start (by default after the matches' grace time)" : "Start", {
+            initial: starts,
+          }),
           ends: field.time("Expected end", { initial: ends }),
           grace: field.integer("Grace time for matches, in seconds", { initial: grace_seconds, min: 0, max: 86_400 }),
           testers: field.multiline("Testers, one username or id on each line", { initial: testers.join("\n") }),
@@ -71,6 +73,7 @@ function Switch({ state, message, starts, ends, grace_seconds, testers }: Mainte
             message: v.message,
             starts: v.starts || undefined,
             ends: v.ends || undefined,
+            no_end: !v.ends,
             grace_seconds: v.grace ? Number(v.grace) : undefined,
             testers: v.testers.split("\n").flatMap((line) => line.trim() || []),
           })
@@ -84,7 +87,7 @@ function Switch({ state, message, starts, ends, grace_seconds, testers }: Mainte
           right={api.maintenanceClose.scope}
           danger="This replaces the planned closure. After the grace time, players are disconnected."
           fields={{ message: field.text("Message") }}
-          run={(v) => api.maintenanceClose(v)}
+          run={(v) => api.maintenanceClose({ message: v.message || undefined, now: true })}
           done="The players are being told"
         />
       )}
@@ -110,7 +113,7 @@ function Require(m: Maintenance) {
       right={api.maintenanceRequire.scope}
       danger="Older builds, and builds that send no version, are disconnected at once."
       fields={{
-        version: field.text("Version (empty for none)", { initial: m.minimum_version }),
+        version: field.text('Version, or "none" to let all builds in', { initial: m.minimum_version }),
         url: field.text("Link to the update", { initial: m.update_url }),
       }}
       run={(v) => api.maintenanceRequire(v)}
