@@ -19,8 +19,8 @@ const muteSecondsMax = BanYearsMax * 366 * 24 * 60 * 60
 //codec:generate request read=readMute required=2
 type MuteRequest struct {
 	User    grid.ID `codec:"user"`
-	Seconds int64   `audit:"detail"` // how long the mute lasts; 0 lifts it
-	Reason  string  `audit:"detail"` // a note for staff, which clients never receive
+	Seconds int64   `audit:"detail" input:"required"` // how long the mute lasts; 0 lifts it
+	Reason  string  `audit:"detail"`                  // a note for staff, which clients never receive
 }
 
 func (r *MuteRequest) validate() error {

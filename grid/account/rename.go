@@ -18,7 +18,7 @@ import (
 //codec:generate request
 type RenameRequest struct {
 	User grid.ID `codec:"user,nil"` // defaults to the caller; only a backend may name another user
-	Name string  `sdk:"required"`
+	Name string  `sdk:"required" input:"required"`
 }
 
 func readRename(in *pack.Cursor, n int) (*RenameRequest, error) {

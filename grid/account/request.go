@@ -64,9 +64,9 @@ type FindReply struct {
 //codec:generate request read=readBan
 type BanRequest struct {
 	User   grid.ID `codec:"user,nil"`
-	Banned bool
-	Reason string `codec:"omitempty"` // a note for staff, which clients never receive
-	Until  int64  `codec:"omitempty"` // when the ban ends, in Unix microseconds; 0 for never
+	Banned bool    `input:"required"`
+	Reason string  `codec:"omitempty"` // a note for staff, which clients never receive
+	Until  int64   `codec:"omitempty"` // when the ban ends, in Unix microseconds; 0 for never
 }
 
 // ShadowRequest sets or lifts a shadow ban. A shadow ban hides a user's messages and scores from
@@ -75,7 +75,7 @@ type BanRequest struct {
 //codec:generate request read=readShadow
 type ShadowRequest struct {
 	User     grid.ID `codec:"user,nil"`
-	Shadowed bool
+	Shadowed bool    `input:"required"`
 }
 
 // DeleteRequest deletes an account with all of the user's data and ends its sessions. It succeeds

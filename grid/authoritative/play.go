@@ -26,8 +26,9 @@ import (
 //
 //codec:generate request read=readPlay required=1
 type PlayRequest struct {
-	Module string  `sdk:"required"` // name of the handler
-	Code   string  // players who give the same code meet; case and spaces do not count
+	Module string `sdk:"required"` // name of the handler
+	// players who give the same code meet; case and spaces do not count
+	Code   string  `input:"nonempty"`
 	Params string  `sdk:"json"`  // a JSON object for the handler, if the match is created
 	Party  grid.ID `codec:"nil"` // seats all members of the caller's party together
 	// for backends: the players to seat together

@@ -23,7 +23,7 @@ type ListRequest struct {
 	Cursor []byte  // Next from the previous page, or nil
 	// Among optionally restricts the list to the given users, at most AmongMax. They are returned
 	// on one page, in the order given.
-	Among []grid.ID `name:"users" codec:"users=AmongMax,omitempty"`
+	Among []grid.ID `name:"users" codec:"users=AmongMax,omitempty" input:"nonempty"`
 }
 
 var errState = fault.New(fault.InvalidArgument,

@@ -13,7 +13,7 @@ var SetRanks = grid.Operation[*RanksRequest, RanksReply]{Decode: decodeRanksRepl
 //codec:generate request command read=.read
 type RanksRequest struct {
 	Board   string `codec:"boardName" audit:"target"` // the board's name
-	Enabled bool   `audit:"detail"`                   // whether replies have ranks
+	Enabled bool   `audit:"detail" input:"required"`  // whether replies have ranks
 }
 
 // RanksReply is empty.

@@ -18,8 +18,8 @@ type SendRequest struct {
 	Key    string `is:"stream"`          // stream key of the match or party
 	OpCode int64  `sdk:"required,int64"` // game-defined message type
 	Data   []byte `sdk:"required"`       // the payload, within the server's limit on frames
-	// up to grid.AudienceMax recipients; if empty, everyone except the sender
-	To []grid.SessionID `nakama:"presences"`
+	// up to grid.AudienceMax recipients; if omitted, everyone except the sender
+	To []grid.SessionID `nakama:"presences" input:"nonempty"`
 	// Reliable is passed on to the recipients. It does not affect delivery.
 	Reliable bool
 }

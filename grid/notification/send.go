@@ -24,8 +24,7 @@ import (
 //
 //codec:generate request read=readSend
 type SendRequest struct {
-	// Users lists up to UsersMax recipients. An empty list requests a broadcast: to all accounts if
-	// the notification is persistent, and otherwise to all online users.
+	// Users lists 1 to UsersMax recipients, unless the notification is for everyone.
 	Users []grid.ID `codec:"users=UsersMax"`
 	// Notification should have an ID, so that a retry does not deliver a persistent notification
 	// twice. Its Created field is ignored.
@@ -36,6 +35,22 @@ type SendRequest struct {
 	// More lists up to MoreMax further notifications for the same transaction, each with its one
 	// recipient. It requires exactly one user in Users.
 	More []Kept `codec:"omitempty"`
+	// Everyone requests a broadcast instead: to all accounts if the notification is persistent, and
+	// otherwise to all online users.
+	Everyone bool `codec:"-"`
+}
+
+// CheckUnencoded requires either users or Everyone. The binary protocol encodes a broadcast as an
+// empty list, so code that takes its recipients from a backend must call this first.
+func (r *SendRequest) CheckUnencoded() error {
+	switch listed := len(r.Users) > 0; {
+	case !listed && !r.Everyone:
+		return fault.New(fault.InvalidArgument,
+			"the list of users is empty: name the recipients, or set everyone")
+	case listed && r.Everyone:
+		return fault.New(fault.InvalidArgument, "give either users or everyone")
+	}
+	return nil
 }
 
 // validate checks the notifications and discards any creation time that the sender supplied.

@@ -11,12 +11,13 @@ import (
 
 // Settings holds the options that a party's leader chooses.
 type Settings struct {
-	Open   bool // players can join without the leader's approval
-	Hidden bool // the party is omitted from listings
+	Open   bool `input:"required"` // players can join without the leader's approval
+	Hidden bool `input:"required"` // the party is omitted from listings
 	// Size is the maximum number of members, up to MembersMax. If it is 0, nobody can join the
 	// creator.
-	Size  int    `codec:"size" nakama:"max_size"`
-	Label string // searchable text set by the game; up to LabelBytesMax of UTF-8
+	Size int `codec:"size" nakama:"max_size"`
+	// searchable text set by the game; up to LabelBytesMax of UTF-8
+	Label string `input:"required"`
 }
 
 func (s *Settings) validate() error {

@@ -18,9 +18,10 @@ import (
 type ListRequest struct {
 	Subscriptions bool    // list subscriptions instead of one-time purchases
 	User          grid.ID `codec:"user,nil"` // zero selects all users
-	Transaction   string  // if set, look up this transaction ID; User must then be zero
+	// if set, look up this transaction ID; User must then be zero
+	Transaction string `input:"nonempty"`
 	// Product, if set, selects a user's subscriptions to one product, the latest expiry first.
-	Product string
+	Product string `input:"nonempty"`
 	Limit   int    `codec:"page=PageMax"` // page size, up to PageMax; 0 means the maximum
 	Cursor  []byte // Next or Previous from another page; nil for the first page
 }

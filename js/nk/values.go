@@ -28,7 +28,7 @@ var (
 // undefined have the kind nil.
 func (vm *VM) Wrap(v goja.Value) nk.Value {
 	if v == nil || goja.IsUndefined(v) || goja.IsNull(v) {
-		return nk.Value{IsNull: goja.IsNull(v)}
+		return nk.Value{}
 	}
 	out := nk.Value{Kind: nk.KindOther, Truthy: v.ToBoolean(), Native: v}
 	switch o, isObject := v.(*goja.Object); {

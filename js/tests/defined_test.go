@@ -80,6 +80,14 @@ func TestDefinedMatch(t *testing.T) {
 		"codes can be new or existing": `const {matchId, code} = t.nk.matchPlayNewCode("game", [b])
 			t.equal(t.play("game", c, {code, create: false}), matchId)
 			t.ok(/no match has/.test(t.throws(() => t.nk.matchPlay("game", [c], "typo", {}, false)).message))`,
+		"play has the SDK's options": `const own = t.play("game", b, {newCode: true}), {code} = t.match(own)
+			t.ok(own !== m); t.equal(t.play("game", c, {code, create: false}), own)
+			t.ok(/unknown/.test(t.throws(() => t.play("game", c, {cod: code})).message))
+			t.ok(/unknown/.test(t.throws(() => t.play("game", c, {Code: code})).message))`,
+		"an empty code is no public match": `for (const code of ["", " ", null]) t.throws(() => t.play("game", b, {code}))
+			t.throws(() => t.nk.matchPlay("game", [b], "")); t.equal(t.match(m).players, [a])
+			t.ok(/no match has/.test(t.throws(() => t.play("game", b, {code: "", create: false})).message))
+			t.equal(t.nk.matchPlay("game", [b], null), m); t.equal(t.play("game", b, {code: undefined}), m)`,
 		"a full code is refused": `const own = t.play("game", b, {code: "x"}); t.play("game", a, {code: "X"})
 			t.ok(/full/.test(t.throws(() => t.play("game", c, {code: "x"})).message))
 			t.leave(own, a); t.equal(t.play("game", c, {code: "x"}), own)`,

@@ -19,7 +19,7 @@ func TestAMissingRecipientIsNotEveryone(t *testing.T) {
 			}})
 	}`
 	got := run(t, module, `const m = t.nk.matchCreate("game"), a = t.player("a"); t.join(m, a); t.tick(m)
-		t.equal(t.messages(m, a).map((x) => x.name ?? x.data), ["absent", "null", "as on Nakama"])`)
+		t.equal(t.messages(m, a).map((x) => x.name ?? x.data), ["absent", "as on Nakama"])`)
 	if got != "" {
 		t.Error(got)
 	}

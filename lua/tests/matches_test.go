@@ -67,6 +67,14 @@ func TestMatchesAndMatchmaker(t *testing.T) {
 		{`nk.friends_block(ada, "ada", {bo}, {}) t.queue(ada) t.queue(bo) t.equal(t.matched(ada), nil)
 			t.queue(cy) assert(t.matched(cy))`},
 		{`t.queue(ada, "*", 2, 2, {fail = 1}) t.queue(bo) t.matched(bo)`, "room.lua:19: bad ticket"},
+		{`t.queue(ada, "*", 2, 2, {fail = 1}) t.queue(bo) assert(not pcall(t.matched, bo)) t.equal(t.matched(bo), nil)
+			t.disconnect(ada) t.queue(cy) t.advance(1) t.equal(t.matched(bo).players, {bo, cy})`},
+		{`t.queue(ada, "properties.a:1 AND properties.b:2")`, "+a:1 +b:2"},
+		{`nk.match_list(1, true, nil, nil, nil, "label.a:1 AND (label.b:2)")`},
+		{`t.play("room", cy, {new_code = true, cod = "x"})`, `"cod" is unknown`},
+		{`t.play("room", cy, {code = ""})`, "code is empty"},
+		{`nk.match_play("room", {cy}, "")`, "code is empty"},
+		{`nk.account_mute(cy)`, "seconds: this field is required"},
 
 		{`t.respond("http://a.invalid/", 201, "hi")
 			t.equal({nk.http_request("http://a.invalid/x", "GET")}, {201, {}, "hi"})

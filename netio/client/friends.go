@@ -25,6 +25,9 @@ func (c *Client) BlockPlayers(ctx context.Context, r friend.ChangeRequest) error
 
 // Friends returns a page of a user's friends, invitations and blocked players.
 func (c *Client) Friends(ctx context.Context, r friend.ListRequest) (friend.ListReply, error) {
+	if r.Among != nil && len(r.Among) == 0 {
+		return friend.ListReply{}, nil // in the protocol, an empty list means all friends
+	}
 	return do(ctx, c, &friend.List, &r)
 }
 

@@ -43,11 +43,15 @@ func TestFriends(t *testing.T) {
 		t.Errorf("friends of friends: %+v, %v", of, err)
 	}
 	brief := notification.Notification{Subject: "Hello", Content: "{}", Code: 1}
-	noWinners := notification.SendRequest{Users: []grid.ID{}, Notification: brief}
-	if users, err := studio.Notify(ctx, noWinners); err == nil {
-		t.Errorf("an empty list has notified %d users", users)
+	for _, noWinners := range [][]grid.ID{nil, {}} {
+		if users, err := studio.Notify(ctx, notification.SendRequest{Users: noWinners, Notification: brief}); err == nil {
+			t.Errorf("an empty list has notified %d users", users)
+		}
 	}
-	users, err := studio.Notify(ctx, notification.SendRequest{Notification: brief})
+	if among, err := ann.Friends(ctx, friend.ListRequest{Among: []grid.ID{}}); err != nil || len(among.Entries) > 0 {
+		t.Errorf("friends among nobody: %+v, %v", among, err)
+	}
+	users, err := studio.Notify(ctx, notification.SendRequest{Everyone: true, Notification: brief})
 	if err != nil || users != 2 {
 		t.Errorf("%d users are told, %v", users, err)
 	}

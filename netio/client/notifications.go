@@ -5,7 +5,6 @@ import (
 	"crypto/rand"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/notification"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -44,14 +43,13 @@ func (c *Client) WithdrawNotification(ctx context.Context, id grid.ID) (found bo
 	return reply.Found, err
 }
 
-// Notify sends a notification to the given users, or to all users if r.Users is nil, and returns
-// the number of recipients. An empty list that is not nil is an error. It requires the server key.
-// Large audiences take several requests, so some users may have been notified before an error. A
-// retry notifies them again unless the notification is persistent and has an ID.
+// Notify sends a notification to r.Users, or to all users if r.Everyone is set, and returns the
+// number of recipients. It requires the server key. Large audiences take several requests, so some
+// users may have been notified before an error. A retry notifies them again unless the notification
+// is persistent and has an ID.
 func (c *Client) Notify(ctx context.Context, r notification.SendRequest) (users int, err error) {
-	if r.Users != nil && len(r.Users) == 0 {
-		return 0, fault.New(fault.InvalidArgument,
-			"the list of users is empty: leave Users nil to notify everyone")
+	if err := r.CheckUnencoded(); err != nil {
+		return 0, err
 	}
 	if r.Notification.ID == (grid.ID{}) {
 		rand.Read(r.Notification.ID[:]) // a fixed id makes retries safe

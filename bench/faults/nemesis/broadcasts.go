@@ -43,7 +43,7 @@ func (b *broadcastLoad) id(n int) grid.ID {
 // or sends it again as if the reply had been lost.
 func (b *broadcastLoad) send(ctx context.Context, _ *rand.Rand) error {
 	id := b.id(b.done)
-	r := notification.SendRequest{Notification: notification.Notification{
+	r := notification.SendRequest{Everyone: true, Notification: notification.Notification{
 		ID: id, Subject: broadcastName, Content: "{}", Code: 1, Persistent: true}}
 	_, err := b.backend.Notify(ctx, r)
 	switch {

@@ -21,14 +21,27 @@ func (f *Form) Describe(c Comments, request bool) object {
 		d["additionalProperties"] = f.Values.Describe(c, request)
 	case f.Members != nil:
 		properties, names := object{}, []string{}
+		var required []string
 		for _, m := range f.Members {
 			p := m.Describe(c, request)
 			if text := c[m.Field]; text != "" && p["description"] == nil {
 				p["description"] = text
 			}
+			switch rule := m.Tag.Get("input"); {
+			case !request:
+			case rule == Required:
+				required = append(required, m.Name)
+			case rule == NonEmpty && m.Items != nil:
+				p["minItems"] = 1
+			case rule == NonEmpty:
+				p["minLength"] = 1
+			}
 			properties[m.Name], names = p, append(names, m.Name)
 		}
 		d["properties"] = properties
+		if required != nil {
+			d["required"] = required
+		}
 		if request {
 			d["additionalProperties"] = false
 		} else if len(names) > 0 && d["maxProperties"] == nil {

@@ -16,7 +16,7 @@
 // # Invariants
 //
 //	I1  A request with an unknown or invalid field is rejected with that field's path.
-//	    Missing and null fields are zero.
+//	    Missing and null fields are zero, unless the tag input forbids it; see Required.
 //	I2  Replies always include every field.
 //	I3  Names are public API: renaming a field changes openapi.json.
 //

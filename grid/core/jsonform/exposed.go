@@ -62,6 +62,9 @@ func Exposed(
 
 // NewRequest converts the result of Parse to a request.
 func (o *Operation) NewRequest(tree any) (grid.Request, *FieldError) {
+	if tree == nil {
+		tree = object{} // some fields may be required
+	}
 	q := reflect.New(o.Types.Request.Elem())
 	return q.Interface().(grid.Request), o.Request.Set(q.Elem(), tree)
 }

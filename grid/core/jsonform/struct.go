@@ -108,7 +108,7 @@ func (f *Form) readStruct(to reflect.Value, tree any) *FieldError {
 			return wrong.In("." + name)
 		}
 	}
-	return nil
+	return f.checkInputs(to, all)
 }
 
 // Known lists the object's valid field names for an error message.

@@ -2,7 +2,10 @@ package harness
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
+	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 
@@ -67,26 +70,54 @@ func (w *World) join(c nk.Call) {
 	raise(c, w.enter(c, w.running(c), w.connect(c, 2), decode[map[string]string](c, 3)))
 }
 
-// play implements test.play(name, player, {code, create, options}), which returns the match's ID.
+// playOptions are the options of the SDKs' play.
+type playOptions struct {
+	Code    string
+	Create  *bool
+	NewCode bool
+	Options map[string]string
+}
+
+// readPlayOptions reads the third argument of test.play.
+func readPlayOptions(c nk.Call) (how playOptions) {
+	fields := map[string]any{"code": &how.Code, "create": &how.Create, "newCode": &how.NewCode,
+		"new_code": &how.NewCode, "options": &how.Options}
+	given := decode[map[string]json.RawMessage](c, 3)
+	for _, name := range slices.Sorted(maps.Keys(given)) {
+		if fields[name] == nil {
+			c.ArgError(3, fmt.Sprintf("%.64q is unknown: use code, create, newCode (new_code in "+
+				"Lua) or options", name))
+		}
+		if err := json.Unmarshal(given[name], fields[name]); err != nil {
+			c.ArgError(3, name+": "+err.Error())
+		}
+	}
+	isEmpty := given["code"] != nil && how.Code == ""
+	if isEmpty && !how.existing() {
+		c.ArgError(3, "the code is empty: omit it for a public match")
+	}
+	return how
+}
+
+func (o *playOptions) existing() bool { return o.Create != nil && !*o.Create }
+
+// play implements test.play(name, player, options), which returns the match's ID.
 func (w *World) play(c nk.Call) {
-	by := w.connect(c, 2)
-	how := decode[struct {
-		Code    string
-		Create  *bool
-		Options map[string]string
-	}](c, 3)
+	by, how := w.connect(c, 2), readPlayOptions(c)
 	r := authoritative.PlayRequest{Module: c.CheckString(1), Code: how.Code,
-		Existing: how.Create != nil && !*how.Create}
+		Existing: how.existing(), NewCode: how.NewCode}
 	if how.Options != nil {
 		r.Params = encode(c, c.Arg(3).Table.Field("options"))
 	}
 	const triesMax = 5 // as in the SDKs
 	for tries := 1; ; tries++ {
-		id := do(c, w, by, authoritative.Play, &r).ID
-		err := w.enter(c, w.recorderOf(c, id), by, how.Options)
+		seat := do(c, w, by, authoritative.Play, &r)
+		m := w.recorderOf(c, seat.ID)
+		m.code = seat.Code
+		err := w.enter(c, m, by, how.Options)
 		if err == nil || fault.Of(err).Reason != "match.no_seat" || tries == triesMax {
 			raise(c, err)
-			c.ReturnString(match.Name(id))
+			c.ReturnString(match.Name(seat.ID))
 			return
 		}
 	}
@@ -228,6 +259,9 @@ func (w *World) describe(c nk.Call) {
 	r := nk.Record{{Name: "ended", Value: m.err != nil},
 		{Name: "label", Value: m.settings.Label}, {Name: "players", Value: players},
 		{Name: "tick", Value: m.ticks}}
+	if m.code != "" {
+		r = append(r, nk.Field{Name: "code", Value: m.code})
+	}
 	if m.result != "" {
 		r = append(r, nk.Field{Name: "result", Value: m.result})
 	}

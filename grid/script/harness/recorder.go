@@ -31,6 +31,7 @@ type recorder struct {
 
 	settings authoritative.Settings
 	result   string
+	code     string       // with which test.play has found the match
 	parts    *share.Parts // nil until the handler has shared
 	ticks    int64
 	arrival  int64                         // the simulated arrival time of the next inputs, in µs

@@ -50,7 +50,8 @@ declare module "throng/test" {
     matched(player: string): { matchId: string; players: string[]; ticket: string } | null;
 
     /** Finds or creates a match as a client's play does, joins it, and returns its id. */
-    play(name: string, player: string, how?: { code?: string; create?: boolean; options?: { [name: string]: string } }): string;
+    play(name: string, player: string,
+      how?: { code?: string; create?: boolean; newCode?: boolean; options?: { [name: string]: string } }): string;
     /** Joins an authoritative match. Throws the reason if the match rejects the player. */
     join(match: string, player: string, metadata?: { [name: string]: string }): void;
     /** Leaves a match. */
@@ -72,7 +73,7 @@ declare module "throng/test" {
     messages<M = Message & Partial<Omit<NamedMessage, "data">>>(match: string, player: string): M[];
     messages(match: string, player: string, binary: true): Message<ArrayBuffer>[];
     /** Describes a match, even after its end. `tick` is the number of ticks so far. */
-    match(match: string): { ended: boolean; label: string; players: string[]; tick: number; result?: string };
+    match(match: string): { ended: boolean; label: string; players: string[]; tick: number; code?: string; result?: string };
     /** Returns a JSON copy of a running match's state. */
     state<State = any>(match: string): State;
     /** Returns the parts that matchShare gave to a player in the latest tick, also if the match has ended. */

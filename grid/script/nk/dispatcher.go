@@ -128,11 +128,11 @@ func (c Call) readBroadcast() broadcast {
 	return broadcast{e, to}
 }
 
-// messageRecipients is like presenceSessions, but an explicit undefined or nil selects nobody,
-// because that is the result of a failed lookup. Broadcasts cannot do the same, since games for
-// Nakama pass those values for everyone.
+// messageRecipients is like presenceSessions, but an explicit undefined, null or nil selects
+// nobody, because that is the result of a failed lookup. Broadcasts cannot do the same, since games
+// for Nakama pass those values for everyone.
 func (c Call) messageRecipients(n int) []grid.SessionID {
-	if v := c.Arg(n); c.ArgCount() >= n && v.Kind == KindNil && !v.IsNull {
+	if c.ArgCount() >= n && !c.has(n) {
 		return []grid.SessionID{}
 	}
 	return c.presenceSessions(n)

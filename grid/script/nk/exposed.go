@@ -1,6 +1,7 @@
 package nk
 
 import (
+	"cmp"
 	"encoding/json"
 	"reflect"
 	"strconv"
@@ -67,7 +68,8 @@ func functionOf(o *jsonform.Operation) Function {
 		q := reflect.New(o.Types.Request.Elem())
 		for i, m := range fields {
 			tree := c.treeOf(m.Form, c.Arg(i+1))
-			if wrong := m.Set(q.Elem().FieldByIndex(m.Index), tree); wrong != nil {
+			wrong := cmp.Or(m.CheckInput(tree), m.Set(q.Elem().FieldByIndex(m.Index), tree))
+			if wrong != nil {
 				c.ArgError(i+1, fault.Of(wrong.In(m.Name).Fault()).Message)
 			}
 		}

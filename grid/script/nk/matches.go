@@ -40,6 +40,8 @@ func matchPlay(c Call) {
 	if create := c.optionalBool(5); create != nil {
 		r.Existing = !*create
 	}
+	isEmpty := c.has(3) && r.Code == ""
+	c.expect(!isEmpty || r.Existing, 3, "the code is empty: pass nil or null for a public match")
 	c.ReturnString(match.Name(c.play(r).ID))
 }
 

@@ -30,7 +30,6 @@ func (k Kind) String() string {
 type Value struct {
 	Kind   Kind
 	Truthy bool         // whether the value counts as true in a condition
-	IsNull bool         // set for JavaScript's null, which has KindNil like undefined
 	Number float64      // set for KindNumber
 	Table  Table        // set for KindTable
 	Native fmt.Stringer // the value in the interpreter's own representation

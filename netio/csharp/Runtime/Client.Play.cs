@@ -18,11 +18,13 @@ namespace Throng
         /// again, so a restarted game makes the same call.
         /// </summary>
         /// <param name="name">The handler's name.</param>
-        /// <param name="code">Players with the same code get the same match. Case and spaces do not count.</param>
+        /// <param name="code">
+        /// Players with the same code get the same match. Case and spaces do not count. An empty code is an error.
+        /// </param>
         /// <param name="options">Passed to the handler's join, and to its state if the match is created.</param>
         /// <param name="cancel">Stops the call.</param>
-        public Task<Match> PlayAsync(string name, string code = "", IReadOnlyDictionary<string, string>? options = null,
-            CancellationToken cancel = default) =>
+        public Task<Match> PlayAsync(string name, string? code = null,
+            IReadOnlyDictionary<string, string>? options = null, CancellationToken cancel = default) =>
             Play(name, code, Creation.IfNeeded, options, null, cancel);
 
         /// <summary>Like PlayAsync, but fails with Reasons.MatchUnknownCode unless a match has the code.</summary>
@@ -33,17 +35,24 @@ namespace Throng
         /// <summary>Like PlayAsync, but creates a match with an unused code, which its Code then has.</summary>
         public Task<Match> PlayNewCodeAsync(string name, IReadOnlyDictionary<string, string>? options = null,
             CancellationToken cancel = default) =>
-            Play(name, "", Creation.NewCode, options, null, cancel);
+            Play(name, null, Creation.NewCode, options, null, cancel);
 
         internal enum Creation { IfNeeded, Never, NewCode }
 
-        internal Task<Match> Play(string name, string code, Creation creation,
+        /// <summary>The handler in whose public match a party has got seats. Its event has an empty code.</summary>
+        internal string? SeatedInPublic { get; set; }
+
+        internal Task<Match> Play(string name, string? code, Creation creation,
             IReadOnlyDictionary<string, string>? options, Guid? party, CancellationToken cancel) => Loop.Run(async () =>
         {
+            // A missing input, such as an empty text field, must not lead into a match with strangers.
+            if (code == "" && creation == Creation.IfNeeded && name != SeatedInPublic)
+                throw ThrongException.Invalid("the code is empty: omit it for a public match");
+            SeatedInPublic = null;
             var json = options == null ? "" : Json.Object(options.Select(o => (o.Key, Json.Quote(o.Value))));
             for (var tries = 1; ; tries++)
             {
-                var seat = await Match.PlayAsync(name, code, json, party: party, cancel: cancel,
+                var seat = await Match.PlayAsync(name, code == "" ? null : code, json, party: party, cancel: cancel,
                     existing: creation == Creation.Never ? true : null,
                     newCode: creation == Creation.NewCode ? true : null);
                 try

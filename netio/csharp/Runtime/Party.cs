@@ -52,8 +52,8 @@ namespace Throng
         public IReadOnlyList<PartyMember> Requests { get; private set; } = Array.Empty<PartyMember>();
 
         /// <summary>Gets seats for all members in one match, and joins it as the client's PlayAsync does.</summary>
-        public Task<Match> PlayAsync(string name, string code = "", IReadOnlyDictionary<string, string>? options = null,
-            CancellationToken cancel = default) =>
+        public Task<Match> PlayAsync(string name, string? code = null,
+            IReadOnlyDictionary<string, string>? options = null, CancellationToken cancel = default) =>
             Client.Play(name, code, Client.Creation.IfNeeded, options, Id, cancel);
 
         /// <summary>Like PlayAsync, but fails with Reasons.MatchUnknownCode unless a match has the code.</summary>
@@ -64,7 +64,7 @@ namespace Throng
         /// <summary>Like PlayAsync, but creates a match with an unused code, which its Code then has.</summary>
         public Task<Match> PlayNewCodeAsync(string name, IReadOnlyDictionary<string, string>? options = null,
             CancellationToken cancel = default) =>
-            Client.Play(name, "", Client.Creation.NewCode, options, Id, cancel);
+            Client.Play(name, null, Client.Creation.NewCode, options, Id, cancel);
 
         /// <summary>Accepts a join request. Only the leader may call this method and the following ones.</summary>
         public Task AcceptAsync(ulong session, CancellationToken cancel = default) =>
@@ -170,7 +170,11 @@ namespace Throng
                 End(new(ErrorCode.PermissionDenied, "the party's leader has removed this player")
                 { Reason = Reasons.PartyRemoved });
             else if (body is MatchmakerQueued queued) Loop.Raise(Queued, queued.Ticket);
-            else if (body is AuthoritativeSeatedEvent seated) Loop.Raise(Seated, seated);
+            else if (body is AuthoritativeSeatedEvent seated)
+            {
+                Client.SeatedInPublic = seated.Code == "" ? seated.Module : null;
+                Loop.Raise(Seated, seated);
+            }
             else if (body is PartyUpdatedEvent e) SetSettings((e.Open, e.Hidden, e.Size, e.Label));
             else if (body is PartyMemberEvent led && kind == PushKind.PartyLed) SetLeader(led.Member.Session);
             else if (body is PartyMemberEvent asked) AddRequest(asked.Member);

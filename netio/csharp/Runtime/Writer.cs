@@ -22,6 +22,13 @@ namespace Throng
             return this;
         }
 
+        /// <summary>Refuses an empty list or text that the protocol would take for an omitted one.</summary>
+        public void NotEmpty<T>(IEnumerable<T>? value)
+        {
+            if (value?.Any() == false)
+                throw ThrongException.Invalid($"{_field} must not be empty: give a value, or omit it");
+        }
+
         private T NotNull<T>(T? value) where T : class =>
             value ?? throw ThrongException.Invalid($"{_field} must not be null");
 

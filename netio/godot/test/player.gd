@@ -254,6 +254,8 @@ func open(kind, target, option, cancel):
 		"match":
 			return await client.create_match()
 		"play":
+			return await client.play(target, option if option else ThrongMatch.NO_CODE)
+		"playCode", "playSeated":
 			return await client.play(target, option)
 		"playExisting":
 			return await client.play_existing(target, option)
@@ -262,7 +264,7 @@ func open(kind, target, option, cancel):
 		"partyPlayNew":
 			return await joined["party"].play_new_code(target)
 		"partyPlay":
-			return await joined["party"].play(target, option)
+			return await joined["party"].play(target, option if option else ThrongMatch.NO_CODE)
 		"named":
 			return await client.join_named_match(target)
 		"found":

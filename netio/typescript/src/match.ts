@@ -24,7 +24,10 @@ export interface MatchOptions extends JoinOptions {
 
 /** Options for Client.play. */
 export interface PlayOptions extends JoinOptions {
-  /** Players who give the same code get the same match, which nobody else can join. Case and spaces do not count. */
+  /**
+   * Players who give the same code get the same match, which nobody else can join. Case and spaces do not count. An
+   * empty code is an error.
+   */
   code?: string;
   /** If false, play fails with the reason "match.unknown_code" unless a match has the code. */
   create?: boolean;
@@ -79,7 +82,8 @@ export class DataStream<E extends MatchEvents & Record<keyof E, unknown[]>> exte
   send(opCode: Int64, data: Uint8Array | Json = "", to?: readonly string[]): boolean {
     // In the protocol, an empty list means everyone.
     if (to?.length === 0 && matchType(this.id) !== "authoritative") return this.present;
-    const request = { stream: this.stream, opCode, data: toBytes(data), to, reliable: true };
+    const listed = to?.length === 0 ? undefined : to;
+    const request = { stream: this.stream, opCode, data: toBytes(data), to: listed, reliable: true };
     return this.present && this.session.connection.requests.post(MATCH_SEND, request);
   }
 

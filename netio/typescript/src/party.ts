@@ -175,7 +175,8 @@ export class Party extends DataStream<PartyEvents> {
     if (push.name === "matchmaker.queued") return this.emit("queued", push.body.ticket);
     if (push.name === "match.seated") {
       const { module, code, params } = push.body;
-      return this.emit("seated", module, { code, options: JSON.parse(params || "{}") as Record<string, string> });
+      const options = JSON.parse(params || "{}") as Record<string, string>;
+      return this.emit("seated", module, code ? { code, options } : { options });
     }
     if (push.name === "party.updated") this.setSettings(push.body);
     else if (push.name === "party.led") this.setLeader(push.body.member.session);

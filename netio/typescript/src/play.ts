@@ -1,4 +1,4 @@
-import { toError } from "./errors.ts";
+import { invalid, toError } from "./errors.ts";
 import { Match, type PlayOptions } from "./match.ts";
 import type { Session } from "./session.ts";
 import { checkNames } from "./values.ts";
@@ -9,7 +9,12 @@ const TRIES_MAX = 5;
 /** Gets a seat, also for the other members of a party, and joins the match. */
 export async function play(session: Session, module: string, given: PlayOptions = {}, party?: string): Promise<Match> {
   checkNames(given, "code create newCode options signal status hidden");
-  const { code, create, newCode, options, ...rest } = given;
+  const { code: givenCode, create, newCode, options, ...rest } = given;
+  // A missing input, such as an empty text field, must not lead into a match with strangers.
+  if (givenCode !== undefined && !givenCode && create !== false) {
+    throw invalid("the code is empty: omit it for a public match");
+  }
+  const code = givenCode || undefined;
   const request = { module, code, params: options, party, existing: create === false || undefined, newCode };
   for (let tries = 1; ; tries++) {
     const seat = await session.api.match.play(request, { signal: given.signal });

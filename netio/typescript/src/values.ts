@@ -93,6 +93,11 @@ export function checkNames(value: unknown, known: string): void {
   }
 }
 
+/** Refuses an empty list or text that the protocol would take for an omitted one, such as no recipients for all. */
+export function checkNotEmpty(value: { length: number } | null | undefined, name: string): void {
+  if (value?.length === 0) throw invalid(`${name} must not be empty: give a value, or omit it`);
+}
+
 export function toJson(value: unknown): string {
   try {
     return JSON.stringify(value, checkJson) ?? "";

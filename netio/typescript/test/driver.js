@@ -156,11 +156,13 @@ class Player {
       direct: () => client.joinDirect(name),
       group: () => client.joinGroupChat(name),
       match: () => (name ? client.joinMatch(name, { metadata: { pass: option }, signal }) : client.createMatch()),
-      play: () => client.play(name, { code: option }),
+      play: () => client.play(name, { code: option || undefined }),
+      playCode: () => client.play(name, { code: option }),
+      playSeated: () => client.play(name, this.seats),
       playExisting: () => client.play(name, { code: option, create: false }),
       playNew: () => client.play(name, { newCode: true }),
       partyPlayNew: () => this.joined.party.play(name, { newCode: true }),
-      partyPlay: () => this.joined.party.play(name, { code: option }),
+      partyPlay: () => this.joined.party.play(name, { code: option || undefined }),
       named: () => client.createMatch({ name }),
       party: () => (name ? client.joinParty(name, { signal }) : client.createParty({ open: option === "open" })),
       turn: () => client.joinTurnMatch(name),
@@ -178,7 +180,10 @@ class Player {
     stream.on("signal", (s) => emit(`signal ${s.content}`));
     stream.on("gone", (count) => emit(`gone ${count}`));
     stream.on("reset", (after) => emit(`reset ${after}`));
-    stream.on("seated", (name, { code }) => emit(`seated ${name} ${code}`));
+    stream.on("seated", (name, { code }) => {
+      this.seats = { code };
+      emit(`seated ${name} ${code ?? ""}`);
+    });
     for (const name of ["echo", "constructor"])
       stream.onMessage?.(name, (d) => emit(`named ${name} ${JSON.stringify(d ?? null)}`));
     stream.on("data", (d) => emit(`${kind} data ${d.opCode} ${Buffer.from(d.data)}`));

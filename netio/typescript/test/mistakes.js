@@ -15,6 +15,10 @@ await (await connect("/", { device: "the-relative-player" })).close();
 const unnamed = await client.createMatch();
 for (const [mistake, message] of [
   [() => client.play("race", { cod: "KJ4Q" }), /cod is unknown/],
+  [() => client.play("race", { code: null }), /code is empty/],
+  [() => client.match.play({ module: "race", code: "" }), /code must not be empty/],
+  [() => client.match.send({ stream: unnamed.stream, opCode: 1, data: new Uint8Array(1), to: [] }), /to must not be/],
+  [() => client.friend.list({ users: [] }), /users must not be empty/],
   [async () => unnamed.send("move", new Uint8Array(1)), /cannot hold binary data/],
   [() => client.save("saves", "slot", client.load("saves", "slot")), /await/],
   [() => client.save("saves", "slot", { items: new Map() }), /Map/],

@@ -41,8 +41,8 @@ func TestNotifications(t *testing.T) {
 	for _, r := range []notification.SendRequest{
 		{Users: []grid.ID{ann}, Notification: notification.Notification{Subject: "brief, to her"}},
 		{Users: []grid.ID{ann}, Notification: notification.Notification{Subject: "kept, to her", Persistent: true}},
-		{Notification: notification.Notification{Subject: "brief, to all"}},
-		{Notification: notification.Notification{Subject: "kept, to all", Persistent: true}},
+		{Everyone: true, Notification: notification.Notification{Subject: "brief, to all"}},
+		{Everyone: true, Notification: notification.Notification{Subject: "kept, to all", Persistent: true}},
 	} {
 		r.Notification.Code, r.Notification.Content = 1, "{}"
 		_, err := backend.Notify(ctx, r)

@@ -199,9 +199,9 @@ func (s *story) records() {
 		"friend.changed ada bob none sent", "friend.changed bob ada none received", "notification.deleted bob",
 		"notification.sent bob")
 	n := notification.Notification{Subject: "news", Content: "{}", Code: 1}
-	must(s.studio.Notify(ctx, notification.SendRequest{Notification: n}))
+	must(s.studio.Notify(ctx, notification.SendRequest{Everyone: true, Notification: n}))
 	n.Persistent = true
-	must(s.studio.Notify(ctx, notification.SendRequest{Notification: n}))
+	must(s.studio.Notify(ctx, notification.SendRequest{Everyone: true, Notification: n}))
 	s.want("notification.sent null", "notification.sent null")
 }
 

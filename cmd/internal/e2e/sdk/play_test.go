@@ -53,6 +53,24 @@ func testPlay(t *testing.T, with []sdk) {
 	})
 }
 
+// The Go SDK is left out, because it cannot tell an empty code from none.
+func TestEmptyCodeIsNoPublicMatch(t *testing.T) {
+	addr := program.Serve(t, t.TempDir(), "--script-dir", "testdata/play", "--script-timeout", "1m",
+		"--log-level", "error")
+	each(t, gameSDKs, func(t *testing.T, d *driver) {
+		ada, bo := d.connect(t, addr), d.connect(t, addr)
+		ada.start("join", "playCode", "js", "").fails("INVALID_ARGUMENT", false)
+		ada.start("join", "playExisting", "js", "").fails("NOT_FOUND", false)
+
+		// A party's members pass on the event's code, which is empty for a public match.
+		bo.do("join", "party", ada.do("join", "party", "", "open"), "")
+		ada.hasMembers("party", ada, bo)
+		id := ada.do("join", "partyPlay", "js", "")
+		bo.sees("seated ", "js ")
+		bo.gets(id, "join", "playSeated", "js", "")
+	})
+}
+
 func TestNewAndExistingCodes(t *testing.T) { testNewAndExistingCodes(t, sdks) }
 
 func testNewAndExistingCodes(t *testing.T, with []sdk) {

@@ -188,5 +188,9 @@ func wordsOf(e grid.Element) []string {
 }
 
 func hintsOf(e grid.Element) []string {
-	return strings.FieldsFunc(e.Tag.Get("sdk"), func(r rune) bool { return r == ',' })
+	hints := strings.FieldsFunc(e.Tag.Get("sdk"), func(r rune) bool { return r == ',' })
+	if e.Tag.Get("input") == jsonform.NonEmpty {
+		hints = append(hints, jsonform.NonEmpty)
+	}
+	return hints
 }

@@ -224,6 +224,9 @@ func (g *cSharp) writer(indent string, fields []*field, variable func(string) st
 	g.line("%[1]svar n = %[2]s;\n%[1]sw.Array(n);", indent, count)
 	for i, f := range fields {
 		w, value := fmt.Sprintf("w.Field(%q)", camel(f.Name)), variable(f.Name)
+		if slices.Contains(f.Hints, "nonempty") {
+			g.line("%s%s.NotEmpty(%s);", indent, w, value)
+		}
 		var call string
 		switch parts := f.parts(); {
 		case f.hidden():

@@ -135,7 +135,7 @@ func (m *model) resolveField(of string, s *structure, f *field) {
 	listed := func(hint string) bool { return slices.Contains(f.Hints, hint) }
 	for _, hint := range f.Hints {
 		wanted := map[string]string{"required": f.Type, "json": "string", "int64": "number",
-			"late": f.Type}
+			"late": f.Type, "nonempty": f.Type}
 		if f.Type != wanted[hint] {
 			m.err = errors.Join(m.err, fmt.Errorf("%s cannot have the sdk tag %q", own, hint))
 		}

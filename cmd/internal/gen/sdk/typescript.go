@@ -20,7 +20,7 @@ func (m *model) typeScript() []byte {
 
 import type { CallOptions, Operation, Send } from "./operation.ts";
 import type { Note, Reader } from "./reader.ts";
-import { checkNames, newId, type Int64, type Json, type StreamId } from "./values.ts";
+import { checkNames, checkNotEmpty, newId, type Int64, type Json, type StreamId } from "./values.ts";
 import type { Writer } from "./writer.ts";`)
 	g.errors()
 	for _, name := range slices.Sorted(maps.Keys(m.enums)) {
@@ -194,6 +194,9 @@ func (g *typeScript) writer(s *structure) {
 	g.line("  checkNames(v, %q);\n  const n = %s;\n  w.array(n);", names[1:], count)
 	for i, f := range s.Fields {
 		w, value := fmt.Sprintf("w.field(%q)", camel(f.Name)), "v."+camel(f.Name)
+		if slices.Contains(f.Hints, "nonempty") {
+			g.line("  checkNotEmpty(%s, %q);", value, camel(f.Name))
+		}
 		var call string
 		switch {
 		case f.hidden():

@@ -15,6 +15,9 @@ signal _peer_data_received(session: String, data: PackedByteArray)
 signal _ticked
 signal _leaving
 
+## The code of a public match, for [method ThrongClient.play].
+const NO_CODE := "(no code)"
+
 const _Calls := preload("internal/calls.gd")
 const _Farewells := preload("internal/farewells.gd")
 const _Hosting := preload("internal/hosting.gd")

@@ -35,6 +35,7 @@ var requests: Array[ThrongApi.PartyMember] = []
 
 var _creates := false
 var _asked := false
+var _seated_in_public := "" # the handler, if the last "seated" signal had an empty code
 var _wanted := {} # the settings of the last unanswered update
 var _unpushed := PackedStringArray() # the requests that a read has found before their pushes
 var _version := 0 # counts the pushes that make a running read out of date
@@ -93,7 +94,9 @@ func matchmake(
 
 ## Gets seats for all members in one match, and joins it as [method ThrongClient.play] does. The
 ## members get [signal seated].
-func play(name: String, code := "", options := {}, cancel: ThrongCancel = null) -> ThrongMatch:
+func play(
+	name: String, code := ThrongMatch.NO_CODE, options := {}, cancel: ThrongCancel = null
+) -> ThrongMatch:
 	return await _play(_Seats.Request.new(name, code, options, cancel))
 
 
@@ -108,7 +111,7 @@ func play_existing(
 
 ## Like [method ThrongClient.play_new_code], for all members.
 func play_new_code(name: String, options := {}, cancel: ThrongCancel = null) -> ThrongMatch:
-	var request := _Seats.Request.new(name, "", options, cancel)
+	var request := _Seats.Request.new(name, ThrongMatch.NO_CODE, options, cancel)
 	request.new_code = true
 	return await _play(request)
 
@@ -229,6 +232,7 @@ func _receive(kind: int, body: ThrongResult) -> void:
 		ThrongApi.Push.MATCH_SEATED:
 			var seats := body as ThrongApi.AuthoritativeSeatedEvent
 			var options: Variant = _Json.new().decode(seats.params)
+			_seated_in_public = "" if seats.code else seats.module
 			seated.emit(seats.module, seats.code, options if options is Dictionary else {})
 		ThrongApi.Push.PARTY_UPDATED, ThrongApi.Push.PARTY_LED, ThrongApi.Push.PARTY_ASKED:
 			_receive_change(kind, body)

@@ -69,13 +69,17 @@ static func failure(error: ThrongError) -> ThrongMatch:
 
 
 static func play(api: ThrongApi.Operations, session: Session, r: Request) -> ThrongMatch:
+	# A missing input, such as an empty text field, must not lead into a match with strangers.
+	if r.code.is_empty() and not r.existing and not _follows_party(session, r.name):
+		return failure(ThrongError._invalid("the code is empty: omit it for a public match"))
+	var code := "" if r.code == ThrongMatch.NO_CODE else r.code
 	var game: ThrongMatch = null
 	var params: Variant = ""
 	if r.options:
 		params = r.options
 	for _i in TRIES_MAX:
 		var seat := await api.matches.play(
-			r.name, r.code, params, [], r.party, "", r.cancel, r.existing, r.new_code
+			r.name, code, params, [], r.party, "", r.cancel, r.existing, r.new_code
 		)
 		if seat.error:
 			return failure(seat.error)
@@ -93,6 +97,18 @@ static func play(api: ThrongApi.Operations, session: Session, r: Request) -> Thr
 		if not _has_lost_seat(game.error):
 			break
 	return game
+
+
+# Reports, once, whether a party has got seats in a public match. Its signal has an empty code.
+static func _follows_party(session: Session, name: String) -> bool:
+	if not session:
+		return false
+	for stream: ThrongStream in session.streams.values():
+		var party := stream as ThrongParty
+		if party and party._seated_in_public == name:
+			party._seated_in_public = ""
+			return true
+	return false
 
 
 static func _has_lost_seat(error: ThrongError) -> bool:
