@@ -3406,6 +3406,7 @@ namespace Throng
                 _ = state is { } v1 ? w.Field("state").Number((long)(v1)) : w.Nil();
                 w.Field("limit").Number(limit ?? 0);
                 _ = cursor is { } v3 ? w.Field("cursor").Bytes(v3) : w.Nil();
+                w.Field("users").NotEmpty(users);
                 if (n > 4) w.Field("users").List(users ?? Array.Empty<Guid>(), static (w, x) => w.Id(x));
             }, FriendListReply.Decode, null, cancel);
 
@@ -3643,7 +3644,7 @@ namespace Throng
 /// <param name="stream">Stream key of the match or party.</param>
 /// <param name="opCode">Game-defined message type.</param>
 /// <param name="data">The payload, within the server's limit on frames.</param>
-/// <param name="to">Up to 252 recipients; if empty, everyone except the sender.</param>
+/// <param name="to">Up to 252 recipients; if omitted, everyone except the sender.</param>
 /// <param name="reliable"><c>reliable</c> is passed on to the recipients. It does not affect
         /// delivery.</param>
 /// <param name="idempotent">Lets the SDK resend the request if its reply is lost.</param>
@@ -3655,6 +3656,7 @@ namespace Throng
                 w.Field("stream").Stream(stream);
                 w.Field("opCode").Number(opCode);
                 w.Field("data").Bytes(data);
+                w.Field("to").NotEmpty(to);
                 w.Field("to").List(to ?? Array.Empty<ulong>(), static (w, x) => w.Session(x));
                 w.Field("reliable").Bool(reliable ?? false);
             }, static _ => true, null, cancel);
@@ -3729,6 +3731,7 @@ namespace Throng
                 var n = newCode != null ? 8 : existing != null ? 7 : except != null ? 6 : users != null ? 5 : party != null ? 4 : @params != null ? 3 : code != null ? 2 : 1;
                 w.Array(n);
                 w.Field("module").String(module);
+                w.Field("code").NotEmpty(code);
                 if (n > 1) w.Field("code").String(code ?? "");
                 if (n > 2) w.Field("params").String(@params ?? "");
                 if (n > 3) _ = party is { } v3 ? w.Field("party").Id(v3) : w.Nil();

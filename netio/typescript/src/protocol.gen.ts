@@ -2,7 +2,7 @@
 
 import type { CallOptions, Operation, Send } from "./operation.ts";
 import type { Note, Reader } from "./reader.ts";
-import { checkNames, newId, type Int64, type Json, type StreamId } from "./values.ts";
+import { checkNames, checkNotEmpty, newId, type Int64, type Json, type StreamId } from "./values.ts";
 import type { Writer } from "./writer.ts";
 
 /** The category of an error. */
@@ -554,6 +554,7 @@ function writeAuthoritativePlayRequest(w: Writer, v: AuthoritativePlayRequest): 
   const n = v.newCode !== undefined ? 8 : v.existing !== undefined ? 7 : v.except !== undefined ? 6 : v.users !== undefined ? 5 : v.party !== undefined ? 4 : v.params !== undefined ? 3 : v.code !== undefined ? 2 : 1;
   w.array(n);
   w.field("module").string(v.module);
+  checkNotEmpty(v.code, "code");
   if (n > 1) w.field("code").string(v.code ?? "");
   if (n > 2) w.field("params").json(v.params ?? "");
   if (n > 3) v.party == null ? w.nil() : w.field("party").id(v.party);
@@ -1251,6 +1252,7 @@ function writeFriendListRequest(w: Writer, v: FriendListRequest): void {
   v.state == null ? w.nil() : w.field("state").word(WORDS_FriendState, v.state);
   w.field("limit").number(v.limit ?? 0);
   v.cursor == null ? w.nil() : w.field("cursor").bytes(v.cursor);
+  checkNotEmpty(v.users, "users");
   if (n > 4) w.field("users").list(v.users ?? [], (x) => w.id(x));
 }
 
@@ -2447,7 +2449,7 @@ export interface MatchSendRequest {
   opCode: Int64;
   /** The payload, within the server's limit on frames. */
   data: Uint8Array;
-  /** Up to 252 recipients; if empty, everyone except the sender. */
+  /** Up to 252 recipients; if omitted, everyone except the sender. */
   to?: readonly string[];
   /** `reliable` is passed on to the recipients. It does not affect delivery. */
   reliable?: boolean;
@@ -2460,6 +2462,7 @@ function writeMatchSendRequest(w: Writer, v: MatchSendRequest): void {
   w.field("stream").stream(v.stream);
   w.field("opCode").number(v.opCode);
   w.field("data").bytes(v.data);
+  checkNotEmpty(v.to, "to");
   w.field("to").list(v.to ?? [], (x) => w.session(x));
   w.field("reliable").bool(v.reliable ?? false);
 }

@@ -293,7 +293,9 @@ export interface Checkpoint {
 export interface CloseRequest {
   message?: string | undefined;
   starts?: string | undefined;
+  now?: boolean | undefined;
   ends?: string | undefined;
+  no_end?: boolean | undefined;
   grace_seconds?: number | undefined;
   testers?: string[] | undefined;
 }
@@ -1140,7 +1142,7 @@ export interface NewNotification {
   subject: string;
   content?: string | undefined;
   code: number;
-  persistent: boolean;
+  persistent?: boolean | undefined;
   request_id: string;
 }
 
@@ -1176,7 +1178,7 @@ export interface NotifyRequest {
   subject: string;
   content?: string | undefined;
   code: number;
-  persistent: boolean;
+  persistent?: boolean | undefined;
   request_id: string;
 }
 
@@ -1981,6 +1983,7 @@ export interface UpdateStaffRequest {
   reset_codes?: boolean | undefined;
   logout?: boolean | undefined;
   scopes?: Scope[] | undefined;
+  all_scopes?: boolean | undefined;
 }
 
 export interface UpdateWalletRequest {

@@ -4194,7 +4194,7 @@ class MatchOperations:
 	## [br][param data]:
 ## The payload, within the server's limit on frames.
 	## [br][param to]:
-## Up to 252 recipients; if empty, everyone except the sender.
+## Up to 252 recipients; if omitted, everyone except the sender.
 	## [br][param reliable]:
 ## [code]reliable[/code] is passed on to the recipients. It does not affect delivery.
 	## [br][param idempotent]:
