@@ -20,7 +20,8 @@ const muteSecondsMax = BanYearsMax * 366 * 24 * 60 * 60
 type MuteRequest struct {
 	User    grid.ID `codec:"user"`
 	Seconds int64   `audit:"detail" input:"required"` // how long the mute lasts; 0 lifts it
-	Reason  string  `audit:"detail"`                  // a note for staff, which clients never receive
+	// a note for staff, which clients never receive
+	Reason string `audit:"detail"`
 }
 
 func (r *MuteRequest) validate() error {

@@ -28,7 +28,8 @@ func (p *pool) cancelledBy(m *pendingMatch) (others []*entry) {
 			for _, number := range x.tickets {
 				e, _ := p.tickets.Get(number)
 				isFirst := e.members[0].User == member.User // lists a party's ticket once
-				if isFirst && number != matched.number && !slices.ContainsFunc(e.members, isOutside) {
+				canReturn := !slices.ContainsFunc(e.members, isOutside)
+				if number != matched.number && isFirst && canReturn {
 					others = append(others, e)
 				}
 			}

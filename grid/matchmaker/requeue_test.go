@@ -39,7 +39,8 @@ func TestTicketsReturnWhenTheHookFails(t *testing.T) {
 	if *calls < 5 || *calls > 10 {
 		t.Errorf("the hook ran %d times in a minute", *calls)
 	}
-	if !slices.Equal(w.status(1).Tickets, []grid.ID{own, other}) || !slices.Equal(w.status(3).Tickets, []grid.ID{ofParty}) {
+	if !slices.Equal(w.status(1).Tickets, []grid.ID{own, other}) ||
+		!slices.Equal(w.status(3).Tickets, []grid.ID{ofParty}) {
 		t.Fatalf("the players have %+v and %+v", w.status(1), w.status(3))
 	}
 	w.pass(restMax) // this leader sees the tickets leave and return
@@ -118,7 +119,9 @@ func TestMatchmakingWaitsForBlocks(t *testing.T) {
 func TestTicketsWithOperatorsAreRefused(t *testing.T) {
 	w := newWorld(t)
 	const text = "properties.mode:duel AND properties.region:eu"
-	for _, ticket := range []Ticket{{Min: 2, Max: 2, Query: text}, {Min: 2, Max: 2, Wider: []Stage{{time.Second, text}}}} {
+	for _, ticket := range []Ticket{
+		{Min: 2, Max: 2, Query: text}, {Min: 2, Max: 2, Wider: []Stage{{time.Second, text}}},
+	} {
 		if _, err := w.add(ticket, 1); err == nil {
 			t.Errorf("accepted %+v", ticket)
 		}

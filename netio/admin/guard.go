@@ -92,7 +92,8 @@ func (g *Guard) clientAddr(r *http.Request) string {
 	if !trusted.Has(peer.Addr()) {
 		return r.RemoteAddr
 	}
-	if client := trusted.Client(peer.Addr(), proxy.ForwardingOf(r.Header), g.log); client.IsValid() {
+	client := trusted.Client(peer.Addr(), proxy.ForwardingOf(r.Header), g.log)
+	if client.IsValid() {
 		return netip.AddrPortFrom(client, 0).String()
 	}
 	return r.RemoteAddr

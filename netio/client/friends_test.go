@@ -44,7 +44,8 @@ func TestFriends(t *testing.T) {
 	}
 	brief := notification.Notification{Subject: "Hello", Content: "{}", Code: 1}
 	for _, noWinners := range [][]grid.ID{nil, {}} {
-		if users, err := studio.Notify(ctx, notification.SendRequest{Users: noWinners, Notification: brief}); err == nil {
+		r := notification.SendRequest{Users: noWinners, Notification: brief}
+		if users, err := studio.Notify(ctx, r); err == nil {
 			t.Errorf("an empty list has notified %d users", users)
 		}
 	}

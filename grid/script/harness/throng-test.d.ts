@@ -73,7 +73,8 @@ declare module "throng/test" {
     messages<M = Message & Partial<Omit<NamedMessage, "data">>>(match: string, player: string): M[];
     messages(match: string, player: string, binary: true): Message<ArrayBuffer>[];
     /** Describes a match, even after its end. `tick` is the number of ticks so far. */
-    match(match: string): { ended: boolean; label: string; players: string[]; tick: number; code?: string; result?: string };
+    match(match: string):
+      { ended: boolean; label: string; players: string[]; tick: number; code?: string; result?: string };
     /** Returns a JSON copy of a running match's state. */
     state<State = any>(match: string): State;
     /** Returns the parts that matchShare gave to a player in the latest tick, also if the match has ended. */

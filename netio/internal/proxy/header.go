@@ -93,7 +93,7 @@ func parseVersion1(line string) (netip.Addr, error) {
 			}
 		}
 	}
-	return netip.Addr{}, fmt.Errorf("want PROXY TCP4 or TCP6, two addresses and two ports: %q", line)
+	return netip.Addr{}, fmt.Errorf("want TCP4 or TCP6, two addresses and two ports: %q", line)
 }
 
 // parseVersion2 returns the source in a whole binary header, and skips its extensions.

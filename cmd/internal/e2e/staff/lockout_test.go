@@ -43,7 +43,7 @@ func TestStrangersCannotLockOutAKnownBrowser(t *testing.T) {
 func TestOnlyTrustedProxiesNameTheAddress(t *testing.T) {
 	for proxy, want := range map[string]string{"127.0.0.1": "192.0.2.7", "192.0.2.1": "127.0.0.1"} {
 		n := admintest.Start(t, func(c *config.Config) { c.Limits.TrustedProxies = []string{proxy} })
-		n.Token.Do(t, "POST", "/admin/staff/policy", "", "X-Forwarded-For: 192.0.2.9, 192.0.2.7")
+		n.Token.Do(t, "POST", "/admin/staff/policy", `{"require_codes":false}`, "X-Forwarded-For: 192.0.2.9, 192.0.2.7")
 		if e := n.Audited(t, audit.OK, "staff.set_policy"); e.Address != want {
 			t.Errorf("trusting %s, the address is %s, want %s", proxy, e.Address, want)
 		}

@@ -122,7 +122,8 @@ func TestOtherOriginsAndHostsAreRefused(t *testing.T) {
 		{403, "POST /admin/login", []string{"Host: other.test", "Origin: http://other.test"}},
 	} {
 		method, path, _ := strings.Cut(c.pattern, " ")
-		a := n.Browser().Do(t, method, path, "", append(c.headers, cookie)...)
+		body := map[string]string{"/admin/staff/policy": `{"require_codes":false}`}[path]
+		a := n.Browser().Do(t, method, path, body, append(c.headers, cookie)...)
 		if a.Status != c.status || a.Header.Get("Access-Control-Allow-Origin") != "" ||
 			!strings.Contains(a.Header.Get("Content-Security-Policy"), "default-src 'none'") {
 			t.Errorf("%s with %q: %d %.100s %v", c.pattern, c.headers, a.Status, a.Body, a.Header)
