@@ -14,23 +14,22 @@ import (
 type NakamaKeys struct {
 	Session, Refresh []byte
 	// Sign makes Logins sign its tokens with these keys, so that Nakama and the backend
-	// accept them. It has no effect on a key that is empty or public.
+	// accept them. It has no effect on a key that is empty.
 	Sign bool
 }
 
-// Public reports whether either key is one of Nakama's defaults, with which anyone can sign tokens.
-func (k NakamaKeys) Public() bool { return isPublic(k.Session) || isPublic(k.Refresh) }
-
-func isPublic(key []byte) bool {
-	return string(key) == "defaultencryptionkey" || string(key) == "defaultrefreshencryptionkey"
+// IsNakamaDefault reports whether key is one of Nakama's default signing keys. They are public, so
+// NakamaKeys must never hold one.
+func IsNakamaDefault(key string) bool {
+	return key == "defaultencryptionkey" || key == "defaultrefreshencryptionkey"
 }
 
 // nakamaSigner caches the Keys for one of Nakama's keys, which can change at any time.
 type nakamaSigner struct{ keys atomic.Pointer[Keys] }
 
-// of returns the Keys that sign with the secret as Nakama does, or nil if it is empty or public.
+// of returns the Keys that sign with the secret as Nakama does, or nil if it is empty.
 func (s *nakamaSigner) of(secret []byte) *Keys {
-	if len(secret) == 0 || isPublic(secret) {
+	if len(secret) == 0 {
 		return nil
 	}
 	k := s.keys.Load()
@@ -71,7 +70,7 @@ func (l *Logins) readNakama(own *verifier, key []byte, token string, refusal err
 	} else if err != nil {
 		return Login{}, err
 	}
-	if c.Version != 0 && !isPublic(key) { // only this server's tokens have a version
+	if c.Version != 0 { // only this server's tokens have a version
 		return c.login(v)
 	}
 	user, _ := grid.ParseID(c.User)

@@ -42,9 +42,9 @@ func TestSigningWithNakamasKeys(t *testing.T) {
 	}
 
 	old := issueLogin(t, l, ann())
-	keys.Session = []byte("defaultencryptionkey")
-	if w := issueLogin(t, l, ann()); acceptedBy(keys.Session, w.Session) || !acceptedBy(keys.Refresh, w.Refresh) {
-		t.Error("want only the refresh token signed with Nakama's key, because the other key is public")
+	keys.Session = []byte("another key")
+	if w := issueLogin(t, l, ann()); !acceptedBy(keys.Session, w.Session) || !acceptedBy(keys.Refresh, w.Refresh) {
+		t.Error("the tokens are not signed with the current keys")
 	}
 	if _, err := l.Session(old.Session); err == nil {
 		t.Error("a replaced key is still accepted")

@@ -23,10 +23,6 @@ func (n *Node) loadNakamaKeys(c *config.Config) (err error) {
 		return errors.New("nakama_session_key_file and nakama_refresh_key_file hold the same " +
 			"key: use Nakama's session.encryption_key and session.refresh_encryption_key")
 	}
-	if k.Public() {
-		n.log.Warn("anyone can log in as any player, because nakama_session_key_file or " +
-			"nakama_refresh_key_file holds Nakama's public default key: remove that setting")
-	}
 	n.secrets.nakamaKeys.Store(&k)
 	return nil
 }
@@ -40,6 +36,10 @@ func readNakamaKey(file string) ([]byte, error) {
 	key = bytes.TrimSuffix(bytes.TrimSuffix(key, []byte("\n")), []byte("\r"))
 	if err == nil && len(key) == 0 {
 		err = fmt.Errorf("%s is empty", file)
+	}
+	if credential.IsNakamaDefault(string(key)) {
+		return nil, errors.New("it holds Nakama's public default key, with which anyone could " +
+			"log in as any player: remove the setting, and players log in again")
 	}
 	return key, withoutPath(err)
 }

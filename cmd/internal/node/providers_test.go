@@ -51,3 +51,15 @@ func TestNakamaKeysReload(t *testing.T) {
 	n.Reload(c)
 	use("second", 401)
 }
+
+func TestNakamasDefaultKeysAreRefused(t *testing.T) {
+	for _, key := range []string{"defaultencryptionkey", "defaultrefreshencryptionkey\n"} {
+		file := writeSocialFile(t, t.TempDir(), "key", key)
+		for _, tokens := range []config.Tokens{{NakamaSessionKeyFile: file}, {NakamaRefreshKeyFile: file}} {
+			n := new(Node)
+			if err := n.loadNakamaKeys(&config.Config{Tokens: tokens}); err == nil {
+				t.Errorf("%q is accepted in %+v", key, tokens)
+			}
+		}
+	}
+}

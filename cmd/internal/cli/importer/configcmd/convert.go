@@ -14,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/config/nakama"
 	"github.com/thronggrid/throng/cmd/internal/secret"
+	"github.com/thronggrid/throng/netio/credential"
 )
 
 // A conversion is a Throng configuration that is being built from Nakama's.
@@ -92,16 +93,17 @@ func (c *conversion) convertDefaults() {
 	if dir := c.from.text("data_dir"); dir != "" && c.from.text("runtime.path") == "" {
 		c.from.put("runtime.path", filepath.Join(dir, "modules"))
 	}
-	const loggedOut = "players must log in again after the move"
-	for _, d := range []struct{ name, value, effect string }{
-		{"session.encryption_key", "defaultencryptionkey", loggedOut},
-		{"session.refresh_encryption_key", "defaultrefreshencryptionkey", loggedOut},
-		{"runtime.http_key", "defaulthttpkey", "calls with that key are refused"},
-	} {
-		if c.from.text(d.name) == "" {
-			c.warn("%s: not set, and Nakama's default is public, so %s. To keep the default, "+
-				"end the command with: -- --%[1]s %[3]s", d.name, d.effect, d.value)
+	for _, name := range []string{"session.encryption_key", "session.refresh_encryption_key"} {
+		if key := c.from.text(name); key == "" || credential.IsNakamaDefault(key) {
+			delete(c.from, name)
+			c.warn("%s: Nakama's default is public, so players must log in again after the move",
+				name)
 		}
+	}
+	if c.from.text("runtime.http_key") == "" {
+		c.warn("runtime.http_key: not set, and Nakama's default is public, so calls with that " +
+			"key are refused. To keep the default, end the command with: " +
+			"-- --runtime.http_key defaulthttpkey")
 	}
 }
 

@@ -125,9 +125,18 @@ runtime: {http_key: "a:b c"}`)
 			t.Errorf("%s is %q, want %q", key, got, want)
 		}
 	}
-	if !strings.Contains(out, `http_key: ["a:b c"]`) ||
-		!strings.Contains(notes, "-- --session.encryption_key defaultencryptionkey\n") {
-		t.Errorf("want the HTTP key, and the flag for the default session key:\n%s", out)
+	if !strings.Contains(out, `http_key: ["a:b c"]`) || !strings.Contains(notes, "session.encryption_key") {
+		t.Errorf("want the HTTP key, and a note on the default session key:\n%s%s", out, notes)
+	}
+}
+
+func TestPublicSigningKeysAreLeftOut(t *testing.T) {
+	t.Chdir(t.TempDir())
+	out, notes, err := execute(t, "session: {encryption_key: defaultencryptionkey, refresh_encryption_key: own}")
+	program.Must(t, err)
+	if strings.Contains(out, "nakama_session_key_file") || !strings.Contains(out, "nakama_refresh_key_file") ||
+		!strings.Contains(notes, "session.encryption_key") {
+		t.Errorf("want only the game's own key, and a note on the other:\n%s%s", out, notes)
 	}
 }
 
