@@ -23,6 +23,8 @@
 //
 //	new directory, Bootstrap   creates a cluster as node 1, with all shards
 //	new directory, Join        requests a node number from one of the given addresses
+//	new directory, both        joins if it can, and creates a cluster once all the other nodes
+//	                           have answered that they are new too
 //	new directory, neither     creates a single node whose peer port stays closed
 //	single node, Bootstrap     keeps its data and lets other nodes join
 //	existing directory         continues as the same node; until it is registered it also

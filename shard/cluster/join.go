@@ -57,14 +57,22 @@ func (n *Node) joinReply(answer []byte) []byte {
 }
 
 // join tries the Join addresses in a loop until one assigns a node number or the request is
-// permanently rejected.
+// permanently rejected. With Bootstrap, it creates the cluster if all the other nodes are new. A
+// node that does not answer may have a cluster, so it is waited for.
 func (n *Node) join(ctx context.Context) error {
+	if err := n.checkNotRestored(); err != nil {
+		return err
+	}
 	r := meta.Join{Profile: n.profile()}
 	command := encode(&joinRequest{command: r.Append(nil), expected: n.options.Expected,
 		goModule: n.options.GoModule})
 	for {
 		refusals, reasons := 0, []string{}
+		allNew := true
 		for _, address := range n.options.Join {
+			if n.options.Bootstrap && address == n.options.Addresses.Peer {
+				continue
+			}
 			w, err := n.askToJoin(ctx, address, command)
 			switch {
 			case err == nil:
@@ -78,17 +86,41 @@ func (n *Node) join(ctx context.Context) error {
 					return fmt.Errorf("join the cluster at %s: %w", address, err)
 				}
 			}
+			allNew = allNew && isNew(err)
 			reasons = append(reasons, address+": "+err.Error())
 			if n.liveness.logged.first(address + err.Error()) {
 				n.log.Warn("the cluster cannot be joined yet; retrying",
 					"address", address, "error", err)
 			}
 		}
+		if n.options.Bootstrap && allNew {
+			return n.createCluster()
+		}
 		n.waits("the cluster cannot be joined yet at " + strings.Join(reasons, "; at "))
 		if err := clock.Sleep(ctx, n.clock, joinPause); err != nil {
 			return fmt.Errorf("join the cluster: %w", err)
 		}
 	}
+}
+
+// checkNotRestored refuses Join for a restored first node. Its data belongs into a new cluster,
+// whatever the other addresses answer.
+func (n *Node) checkNotRestored() error {
+	if !n.options.Bootstrap {
+		return nil
+	}
+	table, err := n.host.StoredTable()
+	if err == nil && table != nil {
+		return errors.New("this data directory was restored, and cannot join others: " +
+			"leave join out for its first start")
+	}
+	return err
+}
+
+// isNew reports whether err is the answer of a node that is in no cluster yet.
+func isNew(err error) bool {
+	r, ok := errors.AsType[*peer.Refusal](err)
+	return ok && r.Reason == peer.NotJoined
 }
 
 // isFinalRefusal reports whether err is a refused peer connection that retrying cannot fix without

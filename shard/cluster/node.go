@@ -187,6 +187,12 @@ func (n *Node) ensureNumber(ctx context.Context) error {
 	case len(o.Join) > 0:
 		return n.join(ctx)
 	}
+	return n.createCluster()
+}
+
+// createCluster makes this node the first of a new cluster, or a single node.
+func (n *Node) createCluster() error {
+	o := &n.options
 	n.self.number = founderNumber
 	n.self.alone = !o.Bootstrap
 	o.Random(n.self.cluster[:])

@@ -26,8 +26,9 @@ type Options struct {
 	Logger *slog.Logger
 	Random func([]byte) // fills in random bytes
 
-	// Bootstrap creates a cluster if the data directory is new. To join an existing cluster, set
-	// Join instead.
+	// Bootstrap creates a cluster if the data directory is new. With Join, it does so only once all
+	// the other addresses have answered that they are in no cluster, and otherwise joins theirs.
+	// Only one of the nodes may have it.
 	Bootstrap bool
 	Join      []string // peer addresses of existing nodes
 

@@ -77,11 +77,15 @@ func (n *Node) join(ctx context.Context) error {
 			n.mesh.Start()
 		}
 	}
+	if n.mesh != nil && !n.wasMember && len(c.Cluster.Join) > 0 {
+		// The first node creates the cluster only once this node has answered that it is new.
+		n.mesh.Start()
+	}
 	defer n.watchPeerFiles()()
 	table := shard.NewTable(cmp.Or(c.Node.Shards, n.defaultShards()))
 	err = n.core.Join(ctx, cluster.Options{
 		Begin: begin, Clock: n.clock, Logger: n.log, Random: func(b []byte) { rand.Read(b) },
-		Bootstrap: c.Cluster.Bootstrap, Join: c.Cluster.Join,
+		Bootstrap: n.bootstraps(), Join: c.Cluster.Join,
 		Addresses: n.addresses(), Zone: c.Cluster.Zone, PublicURL: c.Cluster.PublicURL,
 		Version: n.version, GoModule: n.goModule != nil,
 		Table: table, Replicas: c.Cluster.Replicas, Expected: n.expected(), Keys: keys,
@@ -131,6 +135,16 @@ func (n *Node) join(ctx context.Context) error {
 		return n.adoptKeys(&t.Keys)
 	}
 	return n.core.Shards.Ready(ctx)
+}
+
+// bootstraps reports whether this node may create a cluster. With join, only the node at the first
+// address may, so that nodes with the same settings cannot create one each.
+func (n *Node) bootstraps() bool {
+	c := &n.config.Cluster
+	if !c.Bootstrap {
+		return false
+	}
+	return len(c.Join) == 0 || c.Join[0] == n.mesh.Address()
 }
 
 // expected returns the shard and replica counts that this node's configuration sets explicitly. An

@@ -54,7 +54,8 @@ func (n *Node) openSharedKeys() (err error) {
 // firstKeys returns the server key and token keys that the cluster should adopt if it has none yet.
 // Only the cluster's first node generates missing keys.
 func (n *Node) firstKeys() (keys meta.Keys, err error) {
-	if !n.wasMember && len(n.config.Cluster.Join) == 0 {
+	first := len(n.config.Cluster.Join) == 0 || n.bootstraps()
+	if first && !n.wasMember {
 		err = n.openSharedKeys()
 	}
 	return n.secrets.shared(), err
