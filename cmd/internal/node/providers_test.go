@@ -56,8 +56,9 @@ func TestNakamasDefaultKeysAreRefused(t *testing.T) {
 	for _, key := range []string{"defaultencryptionkey", "defaultrefreshencryptionkey\n"} {
 		file := writeSocialFile(t, t.TempDir(), "key", key)
 		for _, tokens := range []config.Tokens{{NakamaSessionKeyFile: file}, {NakamaRefreshKeyFile: file}} {
-			n := new(Node)
-			if err := n.loadNakamaKeys(&config.Config{Tokens: tokens}); err == nil {
+			c := config.Default()
+			c.Tokens = tokens
+			if new(Node).loadNakamaKeys(c) == nil || len(CheckSecrets(c)) != 1 {
 				t.Errorf("%q is accepted in %+v", key, tokens)
 			}
 		}

@@ -18,6 +18,7 @@ func CheckSecrets(c *config.Config) (wrong config.Mistakes) {
 		return func(file string) error { _, err := s.Read(file); return err }
 	}
 	socialSecret := func(file string) error { _, err := readProviderSecrets(file); return err }
+	nakamaKey := func(file string) error { _, err := readNakamaKey(file); return err }
 	for _, one := range []struct {
 		key, file string
 		read      func(file string) error
@@ -25,6 +26,8 @@ func CheckSecrets(c *config.Config) (wrong config.Mistakes) {
 		{"server_key_file", c.Node.ServerKeyFile, secretIn(secret.Server)},
 		{"admin_token_file", c.HTTP.AdminTokenFile, secretIn(secret.Admin)},
 		{"cluster_secret_file", c.Cluster.SecretFile, secretIn(secret.Cluster)},
+		{"nakama_session_key_file", c.Tokens.NakamaSessionKeyFile, nakamaKey},
+		{"nakama_refresh_key_file", c.Tokens.NakamaRefreshKeyFile, nakamaKey},
 		{"facebook_app_secret_file", c.Social.FacebookSecretFile, socialSecret},
 		{"facebook_instant_secret_file", c.Social.InstantSecretFile, socialSecret},
 		{"steam_publisher_key_file", c.Social.SteamKeyFile, socialSecret},
