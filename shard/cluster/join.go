@@ -60,9 +60,6 @@ func (n *Node) joinReply(answer []byte) []byte {
 // permanently rejected. With Bootstrap, it creates the cluster if all the other nodes are new. A
 // node that does not answer may have a cluster, so it is waited for.
 func (n *Node) join(ctx context.Context) error {
-	if err := n.checkNotRestored(); err != nil {
-		return err
-	}
 	r := meta.Join{Profile: n.profile()}
 	command := encode(&joinRequest{command: r.Append(nil), expected: n.options.Expected,
 		goModule: n.options.GoModule})
@@ -101,20 +98,6 @@ func (n *Node) join(ctx context.Context) error {
 			return fmt.Errorf("join the cluster: %w", err)
 		}
 	}
-}
-
-// checkNotRestored refuses Join for a restored first node. Its data belongs into a new cluster,
-// whatever the other addresses answer.
-func (n *Node) checkNotRestored() error {
-	if !n.options.Bootstrap {
-		return nil
-	}
-	table, err := n.host.StoredTable()
-	if err == nil && table != nil {
-		return errors.New("this data directory was restored, and cannot join others: " +
-			"leave join out for its first start")
-	}
-	return err
 }
 
 // isNew reports whether err is the answer of a node that is in no cluster yet.

@@ -9,6 +9,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/thronggrid/throng/shard"
+	"github.com/thronggrid/throng/shard/host"
 	"github.com/thronggrid/throng/shard/peer"
 )
 
@@ -27,17 +29,24 @@ func TestAClusterIsCreatedOnlyAmongNewNodes(t *testing.T) {
 	fresh := &peer.Refusal{Reason: peer.NotJoined, ByPeer: true}
 	for name, c := range map[string]struct {
 		bootstrap bool
+		restored  bool
 		third     error
 		creates   bool
 	}{
-		"all are new":       {true, fresh, true},
-		"one is down":       {true, peer.ErrUnreachable, false},
-		"one has no leader": {true, errNoLeader, false},
-		"without bootstrap": {false, fresh, false},
+		"all are new":       {true, false, fresh, true},
+		"one is down":       {true, false, peer.ErrUnreachable, false},
+		"one has no leader": {true, false, errNoLeader, false},
+		"without bootstrap": {false, false, fresh, false},
+		"restored":          {true, true, peer.ErrUnreachable, true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			n := testNode(t, vfs.NewMem())
 			n.self = membership{}
+			if c.restored {
+				if err := n.host.PutSetting(host.TableSetting, shard.NewTable(1).Append(nil)); err != nil {
+					t.Fatal(err)
+				}
+			}
 			n.options = Options{Bootstrap: c.bootstrap, Join: []string{"a", "b", "c"},
 				Addresses: Addresses{Peer: "a"}, Random: func(b []byte) { b[0] = 1 }}
 			n.peers = refusing{errs: map[string]error{

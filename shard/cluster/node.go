@@ -176,18 +176,25 @@ func (n *Node) ensureNumber(ctx context.Context) error {
 	o := &n.options
 	wasSingle := n.self.number != 0 && n.self.alone
 	switch {
-	case wasSingle && len(o.Join) > 0:
-		return errors.New("this data directory belongs to a single node and cannot join others: " +
-			"start with an empty data directory, or leave --join out")
 	case wasSingle && o.Bootstrap:
 		n.self.alone = false // other nodes may join from now on
 		return n.storeMembership()
+	case wasSingle && len(o.Join) > 0:
+		return errors.New("this data directory belongs to a single node and cannot join others: " +
+			"start with an empty data directory, or leave --join out")
 	case n.self.number != 0:
 		return nil
-	case len(o.Join) > 0:
-		return n.join(ctx)
 	}
-	return n.createCluster()
+	table, err := n.host.StoredTable()
+	if err != nil {
+		return err
+	}
+	// Restored data needs a cluster of its own, whatever the other nodes would answer.
+	restoresCluster := o.Bootstrap && table != nil
+	if len(o.Join) == 0 || restoresCluster {
+		return n.createCluster()
+	}
+	return n.join(ctx)
 }
 
 // createCluster makes this node the first of a new cluster, or a single node.

@@ -85,7 +85,7 @@ func (n *Node) join(ctx context.Context) error {
 	table := shard.NewTable(cmp.Or(c.Node.Shards, n.defaultShards()))
 	err = n.core.Join(ctx, cluster.Options{
 		Begin: begin, Clock: n.clock, Logger: n.log, Random: func(b []byte) { rand.Read(b) },
-		Bootstrap: n.bootstraps(), Join: c.Cluster.Join,
+		Bootstrap: c.Cluster.Bootstraps(), Join: c.Cluster.Join,
 		Addresses: n.addresses(), Zone: c.Cluster.Zone, PublicURL: c.Cluster.PublicURL,
 		Version: n.version, GoModule: n.goModule != nil,
 		Table: table, Replicas: c.Cluster.Replicas, Expected: n.expected(), Keys: keys,
@@ -135,16 +135,6 @@ func (n *Node) join(ctx context.Context) error {
 		return n.adoptKeys(&t.Keys)
 	}
 	return n.core.Shards.Ready(ctx)
-}
-
-// bootstraps reports whether this node may create a cluster. With join, only the node at the first
-// address may, so that nodes with the same settings cannot create one each.
-func (n *Node) bootstraps() bool {
-	c := &n.config.Cluster
-	if !c.Bootstrap {
-		return false
-	}
-	return len(c.Join) == 0 || c.Join[0] == n.mesh.Address()
 }
 
 // expected returns the shard and replica counts that this node's configuration sets explicitly. An
@@ -231,7 +221,7 @@ func (n *Node) sessions() int {
 func (n *Node) checkJoins() error {
 	dir := n.config.Node.DataDir
 	_, err := os.Stat(filepath.Join(dir, datadir.Records))
-	if err == nil && !n.wasMember && len(n.config.Cluster.Join) > 0 {
+	if err == nil && !n.wasMember && n.config.Cluster.OnlyJoins() {
 		return fmt.Errorf("the data directory %s belongs to a single node and cannot join "+
 			"others: start with an empty --data-dir. To keep its data, run throng records copy "+
 			"--from %[1]s --to URL, start it with --bootstrap instead of --join, and let the "+

@@ -142,7 +142,7 @@ func (n *Node) recordDatabase() error {
 // data directory.
 func (n *Node) checkRecords(ctx context.Context) (err error) {
 	dir, c := n.config.Node.DataDir, n.config
-	if c.Node.DatabaseURL == "" && (!c.Cluster.Bootstrap || len(c.Cluster.Join) > 0) {
+	if c.Node.DatabaseURL == "" && !c.Cluster.Bootstraps() {
 		return nil
 	}
 	if n.restoreNodes > 1 {

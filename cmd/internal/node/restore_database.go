@@ -36,7 +36,7 @@ func (n *Node) adoptDatabase(ctx context.Context) error {
 		return err
 	}
 	spread := table != nil && table.Restore() != nil // the slots are to be loaded from a checkpoint
-	first := restoredAt != 0 && !member.Known && len(n.config.Cluster.Join) == 0 && !spread
+	first := restoredAt != 0 && !member.Known && !n.config.Cluster.OnlyJoins() && !spread
 	fromCheckpoint := want.Another && want.ID == grid.ID{}
 	url := n.config.Node.DatabaseURL
 	switch {

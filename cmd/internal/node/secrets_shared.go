@@ -54,8 +54,7 @@ func (n *Node) openSharedKeys() (err error) {
 // firstKeys returns the server key and token keys that the cluster should adopt if it has none yet.
 // Only the cluster's first node generates missing keys.
 func (n *Node) firstKeys() (keys meta.Keys, err error) {
-	first := len(n.config.Cluster.Join) == 0 || n.bootstraps()
-	if first && !n.wasMember {
+	if !n.wasMember && !n.config.Cluster.OnlyJoins() {
 		err = n.openSharedKeys()
 	}
 	return n.secrets.shared(), err

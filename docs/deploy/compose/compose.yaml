@@ -6,6 +6,7 @@ name: throng
 x-environment: &environment
   THRONG_PEER_ADDR: ":7402"
   THRONG_JOIN: node1:7402,node2:7402,node3:7402
+  THRONG_BOOTSTRAP: "true" # node1 creates the cluster if all three nodes are new
 
 x-node: &node
   image: throng

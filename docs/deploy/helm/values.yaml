@@ -9,8 +9,7 @@ imagePullSecrets: []
 # The number of nodes. Drain a node before you lower this, and remove it afterwards.
 nodes: 3
 
-# Makes the first pod create the cluster. Set it for the first installation only: if that pod lost
-# its volume while this is set, it would create a second cluster instead of rejoining.
+# Makes the first pod create the cluster if all pods are new.
 bootstrap: false
 
 # The Secret with the files from `throng keys`. All its entries appear as files in /keys.

@@ -49,7 +49,7 @@ func (f restoreFlags) check(c *config.Config) error {
 	case c.Node.DatabaseURL == "":
 		return exit.Usagef("--restore-nodes: the nodes load the backup through their database, " +
 			"so set database_url, or omit the flag to restore onto one node")
-	case len(c.Cluster.Join) > 0:
+	case c.Cluster.OnlyJoins():
 		return exit.Usagef("--restore and --restore-nodes are for the first node: start joining " +
 			"nodes without them")
 	case f.on:

@@ -45,7 +45,7 @@ func variables(t *testing.T, file string) map[string]string {
 }
 
 // checkNode verifies that an environment is a valid configuration for a cluster node on a network.
-func checkNode(t *testing.T, node string, founds bool, environment ...map[string]string) {
+func checkNode(t *testing.T, node string, environment ...map[string]string) {
 	t.Helper()
 	all := map[string]string{}
 	for _, e := range environment {
@@ -66,7 +66,7 @@ func checkNode(t *testing.T, node string, founds bool, environment ...map[string
 		t.Errorf("%s: %v", node, wrong)
 	}
 	k := &c.Cluster
-	if k.Bootstrap != founds || founds == slices.Contains(k.Join, k.AdvertisePeer) ||
+	if k.Bootstraps() != (node == "node1") || !slices.Contains(k.Join, k.AdvertisePeer) ||
 		k.AdvertisePeer != node+":7402" || k.PeerAddr != ":7402" || c.Clients.Addr != ":7400" ||
 		k.AdvertiseClient == "" {
 		t.Errorf("%s: %+v", node, k)
@@ -78,7 +78,6 @@ func checkNode(t *testing.T, node string, founds bool, environment ...map[string
 func TestDeployedCluster(t *testing.T) {
 	unit := variables(t, "docs/deploy/systemd/throng.service")
 	among := variables(t, "docs/deploy/systemd/throng.service.d/cluster.conf")
-	found := variables(t, "docs/deploy/systemd/found.env")
 	image := variables(t, "Dockerfile")
 	type composed struct {
 		Services map[string]struct {
@@ -88,9 +87,8 @@ func TestDeployedCluster(t *testing.T) {
 		}
 		Volumes map[string]any
 	}
-	var all, first, records composed
-	for file, into := range map[string]*composed{
-		"compose.yaml": &all, "found.yaml": &first, "cockroach.yaml": &records} {
+	var all, records composed
+	for file, into := range map[string]*composed{"compose.yaml": &all, "cockroach.yaml": &records} {
 		text, err := os.ReadFile(filepath.Join(repo, "docs/deploy/compose", file))
 		if err != nil {
 			t.Fatal(err)
@@ -100,25 +98,21 @@ func TestDeployedCluster(t *testing.T) {
 		}
 	}
 	for _, node := range []string{"node1", "node2", "node3"} {
-		checkNode(t, node, false, unit, among)
-		checkNode(t, node, false, image, all.Services[node].Environment)
+		checkNode(t, node, unit, among)
+		checkNode(t, node, image, all.Services[node].Environment)
 		published, _, _ := strings.Cut(all.Services[node].Ports[0], ":")
 		if got := all.Services[node].Environment["THRONG_PUBLIC_URL"]; !strings.HasSuffix(got, ":"+published) {
 			t.Errorf("%s has the public URL %q, but the port %s", node, got, published)
 		}
 		more := records.Services[node].Environment
-		checkNode(t, node, false, image, all.Services[node].Environment, more)
+		checkNode(t, node, image, all.Services[node].Environment, more)
 		if u, err := url.Parse(more[database.URLVariable]); err != nil ||
 			len(records.Services[u.Hostname()].Volumes) != 1 {
 			t.Errorf("%s has its records in %v, %v", node, u, err)
 		}
 	}
-	checkNode(t, "node1", true, unit, among, found)
-	checkNode(t, "node1", true, image, all.Services["node1"].Environment, first.Services["node1"].Environment)
-	if len(all.Services) != 4 || len(first.Services) != 1 ||
-		len(records.Services) != 4 {
-		t.Errorf("%d services, %d that bootstrap, %d for records",
-			len(all.Services), len(first.Services), len(records.Services))
+	if len(all.Services) != 4 || len(records.Services) != 4 {
+		t.Errorf("%d services, and %d for records", len(all.Services), len(records.Services))
 	}
 	for _, c := range []composed{all, records} {
 		for name, service := range c.Services {

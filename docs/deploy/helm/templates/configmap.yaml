@@ -24,6 +24,7 @@ data:
     advertise_peer_addr: {{ $peer }}
     {{- if and $.Values.bootstrap (eq $i 0) }}
     bootstrap: true
+    join: {{ toJson $peers }}
     {{- else }}
     join: {{ toJson (without $peers $peer) }}
     {{- end }}
