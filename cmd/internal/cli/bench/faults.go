@@ -110,21 +110,25 @@ partitioned. That looks like a slow node, so the others wait before an election.
 For each affected shard, the time runs from the fault to the first acknowledgement
 of a write that started after it.
 
+Finally, players with the SDK's default settings start real-time matches, and
+the nodes hang in turn for ten seconds. The result is the longest freeze.
+
 Players must see no errors, and each final score must equal the number of
 acknowledged writes.
 
-Takes about two minutes. Partitions need root, network namespaces and the ip
+Takes about three minutes. Partitions need root, network namespaces and the ip
 command; without them they are skipped.`
 
 func newFailover() *cobra.Command {
 	o := failover.Defaults()
 	c := newCommand("failover", o.Run, "Fail shard leaders and measure how soon writes resume",
-		failoverHelp, "--kills 5 --pauses 1 --cuts 0")
+		failoverHelp, "--kills 5 --pauses 1 --cuts 0 --hangs 1")
 	c.Example += "\n  sudo throng bench failover -o json"
 	c.nodesFlag(&o.Nodes, quorumNodes)
 	c.intFlag(&o.Kills, "kills", 1, unlimited, "`number` of times to kill a leader")
 	c.intFlag(&o.Pauses, "pauses", 0, unlimited, "`number` of times to pause a leader")
 	c.intFlag(&o.Cuts, "cuts", 0, unlimited, "`number` of times to partition a leader; needs root")
+	c.intFlag(&o.Hangs, "hangs", 0, unlimited, "`number` of times to hang a node during matches")
 	c.writeRateFlag(&o.Rate)
 	return c.Command
 }

@@ -81,11 +81,12 @@ func smallNemesis() mode {
 func clusterFaultModes() []mode {
 	const failover = "failover --nodes 3 --kills 1 --rate 100"
 	return []mode{{
-		name: "failover", args: failover + " --pauses 1 --cuts 0", targets: 2,
-		measured: []string{"leader killed, next write, max", "leader paused, next write, max"},
-		verify:   func(x *trial) { x.want(len(x.report.Faults) == 2, "a kill and a pause") },
+		name: "failover", args: failover + " --pauses 1 --cuts 0 --hangs 1", targets: 3,
+		measured: []string{"leader killed, next write, max", "leader paused, next write, max",
+			"node hung, relayed match frozen, max", "node hung, authoritative match frozen, max"},
+		verify: func(x *trial) { x.want(len(x.report.Faults) == 2, "a kill and a pause") },
 	}, {
-		name: "failover cut", args: failover + " --pauses 0 --cuts 1",
+		name: "failover cut", args: failover + " --pauses 0 --cuts 1 --hangs 0",
 		verify: func(x *trial) {
 			if network := x.report.Env.Versions["network"]; strings.Contains(network, "skipped") {
 				needs.Met(x, errors.New(network))
