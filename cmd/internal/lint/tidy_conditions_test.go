@@ -23,7 +23,7 @@ var stillMixed = strings.Fields(`
 	shard/cluster/transfers.go shard/host/batcher.go shard/host/dropped.go
 	shard/host/evictor.go shard/host/health.go shard/host/queue.go shard/host/tail.go shard/internal/fitness/view.go
 	shard/internal/raftnet/failover.go shard/memory/cgroup.go shard/meta/apply.go shard/meta/check.go
-	shard/meta/reshard.go shard/peer/mesh/ask.go shard/peer/mesh/options.go
+	shard/meta/reshard.go shard/peer/mesh/ask.go
 	shard/peer/mesh/redial.go shard/peer/peertest/peertest.go shard/restore.go shard/router/leaders.go
 	shard/router/retry.go shard/router/router.go
 `)

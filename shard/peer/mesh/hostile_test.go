@@ -246,16 +246,19 @@ func TestTLS(t *testing.T) {
 // TestOptions checks that invalid options are rejected with advice.
 func TestOptions(t *testing.T) {
 	for name, change := range map[string]func(*Options){
-		"no clock":          func(o *Options) { o.Clock = nil },
-		"short secret":      func(o *Options) { o.Secret = []byte("short") },
-		"no secret":         func(o *Options) { o.Secret = nil },
-		"no certificate":    func(o *Options) { o.Certificates = &Certificates{} },
-		"nothing to verify": func(o *Options) { o.Secret, o.Certificates = nil, &Certificates{Own: certificates(t).Own} },
-		"levels":            func(o *Options) { o.LevelMin = 6 },
-		"number":            func(o *Options) { o.Number = numberMax + 1 },
-		"address":           func(o *Options) { o.Address = string(make([]byte, AddressBytesMax+1)) },
-		"queue":             func(o *Options) { o.QueueBytesMax = -1 },
-		"listen":            func(o *Options) { o.Listen = "nowhere" },
+		"no clock":       func(o *Options) { o.Clock = nil },
+		"short secret":   func(o *Options) { o.Secret = []byte("short") },
+		"no secret":      func(o *Options) { o.Secret = nil },
+		"no certificate": func(o *Options) { o.Certificates = &Certificates{} },
+		"nothing to verify": func(o *Options) {
+			o.Secret = nil
+			o.Certificates = &Certificates{Own: certificates(t).Own}
+		},
+		"levels":  func(o *Options) { o.LevelMin = 6 },
+		"number":  func(o *Options) { o.Number = numberMax + 1 },
+		"address": func(o *Options) { o.Address = string(make([]byte, AddressBytesMax+1)) },
+		"queue":   func(o *Options) { o.QueueBytesMax = -1 },
+		"listen":  func(o *Options) { o.Listen = "nowhere" },
 	} {
 		o := options(1)
 		change(&o)

@@ -87,6 +87,6 @@ func (m *Mesh) mayCarryMessages(g *handshake) bool {
 
 func plainTextRefused(h *hello) *peer.Refusal {
 	return refuse(peer.BadLevel, "the node at %.100s runs a release that does not encrypt its "+
-		"traffic, which is required from feature level %d: run the version that the other nodes run",
-		h.address, EncryptedLevel)
+		"traffic, which is required from feature level %d: run the version that the other nodes "+
+		"run", h.address, EncryptedLevel)
 }
