@@ -123,6 +123,7 @@ func Fill(t testing.TB, n Node, name string) *Game {
 	for _, reads := range []map[string]string{memoryReads, recordReads} {
 		for call, text := range reads {
 			g.replies[call] = g.awaitText(t, n, call, text)
+			RenameFields(g.replies[call])
 		}
 	}
 	for call := range memoryReads {

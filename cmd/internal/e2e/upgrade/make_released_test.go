@@ -227,7 +227,7 @@ func (m *maker) playLate(s game.Server, into *seen) {
 	into.Boards, into.Rooms = readBoardsAndRooms(m.T, s, names)
 	for call := range into.Replies {
 		into.Replies[call] = s.Do(m, call)
-		renameFields(into.Replies[call])
+		game.RenameFields(into.Replies[call])
 	}
 	// This comes last, because the checkpoints of its large match add a megabyte to the log every second.
 	if m.level >= 6 {
@@ -236,28 +236,6 @@ func (m *maker) playLate(s game.Server, into *seen) {
 			durable = append(durable, game.Table{Handler: "durable_table", Code: "durable"})
 		}
 		into.Lasting = game.WriteLasting(m, s, durable...)
-	}
-}
-
-// currentNames has the names that some fields of older releases' replies have now.
-var currentNames = map[string]string{"most": "max_members", "places": "memberships", "stamp": "score_time"}
-
-func renameFields(value any) {
-	switch v := value.(type) {
-	case []any:
-		for _, element := range v {
-			renameFields(element)
-		}
-	case map[string]any:
-		for former, current := range currentNames {
-			if field, found := v[former]; found {
-				v[current] = field
-				delete(v, former)
-			}
-		}
-		for _, field := range v {
-			renameFields(field)
-		}
 	}
 }
 

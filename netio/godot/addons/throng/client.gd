@@ -302,7 +302,11 @@ func join_stream(
 ## that match again.
 ## [br]Players who give the same [param code] get the same match, which nobody else can join. The
 ## [param options] are Strings for the handler's join, and for its state if the match is created.
-func play(handler: String, code := "", options := {}, cancel: ThrongCancel = null) -> ThrongMatch:
+## [br]An empty code is an error. To pass options to a public match, give
+## [constant ThrongMatch.NO_CODE].
+func play(
+	handler: String, code := ThrongMatch.NO_CODE, options := {}, cancel: ThrongCancel = null
+) -> ThrongMatch:
 	return await _play(_Seats.Request.new(handler, code, options, cancel))
 
 
@@ -318,7 +322,7 @@ func play_existing(
 
 ## Like [method play], but creates a match with an unused code: see [member ThrongMatch.code].
 func play_new_code(handler: String, options := {}, cancel: ThrongCancel = null) -> ThrongMatch:
-	var request := _Seats.Request.new(handler, "", options, cancel)
+	var request := _Seats.Request.new(handler, ThrongMatch.NO_CODE, options, cancel)
 	request.new_code = true
 	return await _play(request)
 

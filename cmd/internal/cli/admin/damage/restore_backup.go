@@ -117,6 +117,9 @@ func (r *pass) readSlot(_ int, s *slot.Slot) {
 }
 
 func (r *pass) score(s *leaderboard.ImportedRecord, _ bool) {
+	if hasOnlyJoined := s.Writes == 0 && s.Score == 0; hasOnlyJoined {
+		return // restoring it would give a tournament's entrant a real score of 0
+	}
 	onBoard := func(t game.TouchTarget) bool { return t.Board == s.Board }
 	if p := r.player(s.Owner); p != nil && slices.ContainsFunc(p.Targets, onBoard) {
 		p.Scores = append(p.Scores, game.SavedScore{Board: s.Board, Period: int(s.End),
