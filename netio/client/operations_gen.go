@@ -13,7 +13,8 @@ import "github.com/thronggrid/throng/grid/report"
 import "github.com/thronggrid/throng/grid/wallet"
 
 // BoardKeep changes how long a board or tournament keeps its past periods. It deletes older ones at
-// once, including those that were imported. It requires the server key.
+// once, including those that were imported, unless their callback has not succeeded yet. It
+// requires the server key.
 func (c *Client) BoardKeep(ctx context.Context, r leaderboard.KeepRequest) (leaderboard.KeepReply, error) {
 	return do(ctx, c, &leaderboard.SetKeep, &r)
 }
@@ -28,6 +29,12 @@ func (c *Client) BoardRanks(ctx context.Context, r leaderboard.RanksRequest) err
 // server key.
 func (c *Client) TournamentEdit(ctx context.Context, r leaderboard.EditRequest) error {
 	return exec(ctx, c, &leaderboard.Edit, &r)
+}
+
+// BoardRelease stops keeping a past period for a callback that has failed or is still waiting. The
+// period then expires like any other, which may delete it at once. It requires the server key.
+func (c *Client) BoardRelease(ctx context.Context, r leaderboard.ReleaseRequest) (leaderboard.ReleaseReply, error) {
+	return do(ctx, c, &leaderboard.Release, &r)
 }
 
 // AccountMute stops a player's chat for a while, or lifts a mute. It requires the server key.

@@ -40,7 +40,9 @@ func (k *Cluster) keys() []Key {
 	return []Key{{
 		Name: "bootstrap",
 		Doc: "whether this node, new or previously a single node, starts a cluster that others " +
-			"can join; a new node with neither bootstrap nor join runs as a single node",
+			"can join. With join, only the node that advertises its first address does, and a " +
+			"new one only if all the others are new too. A new node with neither key runs as a " +
+			"single node",
 		value: &yesNo{at: &k.Bootstrap},
 	}, {
 		Name: "join",
@@ -129,12 +131,8 @@ func checkZone(name string) error {
 	return nil
 }
 
-// check reports cluster settings that are invalid in combination, such as bootstrap with join.
+// check reports cluster settings that are invalid in combination.
 func (k *Cluster) check(c *Config) (wrong Mistakes) {
-	if k.Bootstrap && len(k.Join) > 0 {
-		wrong = append(wrong, c.mistake("bootstrap", " creates a new cluster and %s joins an "+
-			"existing one: set only one", c.origins["join"].spell("join")))
-	}
 	if k.Replicas%2 == 0 {
 		wrong = append(wrong, c.mistake("replicas", " %d: want an odd number, because one extra "+
 			"replica tolerates no extra failure", k.Replicas))

@@ -1260,11 +1260,11 @@ namespace Throng
         public string Username { get; internal set; } = "";
 /// <summary>Optional and not unique.</summary>
         public string DisplayName { get; internal set; } = "";
-/// <summary><c>Created</c> is when the record was created, in Unix seconds. Only a
-        /// <c>board.write</c> request sets it.</summary>
+/// <summary><c>Created</c> is when the record was created, in Unix seconds. A <c>board.submit</c>
+        /// request does not set it.</summary>
         public long Created { get; internal set; } = 0;
-/// <summary>How often the record was written; 0 unless a <c>board.write</c> request has written
-        /// it.</summary>
+/// <summary>How often it was written; 0 after only a join or a <c>board.submit</c>
+        /// request.</summary>
         public long Writes { get; internal set; } = 0;
 /// <summary><c>ExtraAttempts</c> is the number of attempts granted to the owner beyond the
         /// tournament's limit.</summary>
@@ -2631,7 +2631,7 @@ namespace Throng
 
         internal BoardOperations(Sender sender) => _sender = sender;
 
-/// <summary>Submits a score.</summary>
+/// <summary>Submits a score. Of two equal scores, the earlier ranks first.</summary>
 /// <param name="score">Any value except -2^63.</param>
 /// <param name="subscore">Any value except -2^63.</param>
 /// <param name="metadata"><c>metadata</c> is game-defined text, such as JSON. If it is empty, the
@@ -2759,8 +2759,8 @@ namespace Throng
         internal TournamentOperations(Sender sender) => _sender = sender;
 
 /// <summary>Joins a tournament's current round, or its first round if it has not started. It
-        /// creates a record without a score. It has no effect unless the tournament requires
-        /// joining.</summary>
+        /// creates a record without a score, which ranks last. It has no effect unless the
+        /// tournament requires joining.</summary>
 /// <param name="owner">Defaults to the caller; only a backend may name another.</param>
         public Task<LeaderboardJoinReply> JoinAsync(string board, Guid? owner = null, CancellationToken cancel = default) =>
             _sender.Send("tournament.join", 0x0106, Mode.Numbered, w =>
@@ -2772,8 +2772,8 @@ namespace Throng
                 w.Nil();
             }, LeaderboardJoinReply.Decode, board, cancel);
 
-/// <summary>Writes a score to a tournament. Each accepted write uses one attempt, even if the score
-        /// does not improve.</summary>
+/// <summary>Writes a score to a tournament with Nakama's semantics. Each accepted write uses one
+        /// attempt, even if the score does not improve.</summary>
 /// <param name="score">Any value except -2^63.</param>
 /// <param name="subscore">Any value except -2^63.</param>
 /// <param name="metadata"><c>metadata</c> is game-defined text, such as JSON. If it is empty, the
@@ -2806,6 +2806,30 @@ namespace Throng
                 w.Field("board").String(board);
                 _ = owner is { } v1 ? w.Field("owner").Id(v1) : w.Nil();
             }, LeaderboardRemoveReply.Decode, board, cancel);
+
+/// <summary>Submits a score to a tournament by the rules of Submit, so the earlier of two equal
+        /// scores ranks first. Each accepted score uses one attempt, even if it is no
+        /// better.</summary>
+/// <param name="score">Any value except -2^63.</param>
+/// <param name="subscore">Any value except -2^63.</param>
+/// <param name="metadata"><c>metadata</c> is game-defined text, such as JSON. If it is empty, the
+        /// record keeps its metadata.</param>
+/// <param name="operator">If this is set, the write uses the given <c>operator</c> instead of the
+        /// board's.</param>
+/// <param name="owner">Defaults to the caller; only a backend may name another.</param>
+        public Task<LeaderboardWriteReply> SubmitAsync(string board, long score, long? subscore = null, string? metadata = null, ScoreOperator? @operator = null, Guid? owner = null, CancellationToken cancel = default) =>
+            _sender.Send("tournament.submit", 0x010F, Mode.Numbered, w =>
+            {
+                var n = 7;
+                w.Array(n);
+                w.Field("board").String(board);
+                _ = owner is { } v1 ? w.Field("owner").Id(v1) : w.Nil();
+                w.Field("score").Number(score);
+                w.Field("subscore").Number(subscore ?? 0);
+                _ = metadata is { } v4 ? w.Field("metadata").String(v4) : w.Nil();
+                _ = @operator is { } v5 ? w.Field("operator").Number((long)(v5)) : w.Nil();
+                w.Nil();
+            }, LeaderboardWriteReply.Decode, board, cancel);
 
 /// <summary>Returns a tournament's current status.</summary>
         public Task<Tournament> GetAsync(string board, CancellationToken cancel = default) =>

@@ -2052,7 +2052,7 @@ function readLeaderboardJoinReply(r: Reader): LeaderboardJoinReply {
 
 /**
 * Joins a tournament's current round, or its first round if it has not started. It creates a record
- * without a score. It has no effect unless the tournament requires joining.
+ * without a score, which ranks last. It has no effect unless the tournament requires joining.
  */
 export interface LeaderboardJoinRequest {
   board: string;
@@ -2180,10 +2180,11 @@ export interface LeaderboardRecord {
   /** Optional and not unique. */
   displayName: string;
   /**
-* `created` is when the record was created, in Unix seconds. Only a `board.write` request sets it.
+* `created` is when the record was created, in Unix seconds. A `board.submit` request does not set
+   * it.
    */
   created: number;
-  /** How often the record was written; 0 unless a `board.write` request has written it. */
+  /** How often it was written; 0 after only a join or a `board.submit` request. */
   writes: number;
   /**
 * `extraAttempts` is the number of attempts granted to the owner beyond the tournament's limit.
@@ -2302,7 +2303,7 @@ function readLeaderboardSubmitReply(r: Reader): LeaderboardSubmitReply {
   return value;
 }
 
-/** Submits a score. */
+/** Submits a score. Of two equal scores, the earlier ranks first. */
 export interface LeaderboardSubmitRequest {
   board: string;
   /** Defaults to the caller; only a backend may name another. */
@@ -4298,6 +4299,11 @@ export const TOURNAMENT_REMOVE: Operation<LeaderboardRemoveRequest, LeaderboardR
 };
 
 /** @internal */
+export const TOURNAMENT_SUBMIT: Operation<LeaderboardWriteRequest, LeaderboardWriteReply> = {
+  name: "tournament.submit", kind: 0x010f, mode: "numbered", write: writeLeaderboardWriteRequest, read: readLeaderboardWriteReply,
+};
+
+/** @internal */
 export const TOURNAMENT_GET: Operation<TournamentGetRequest, Tournament> = {
   name: "tournament.get", kind: 0x2310, mode: "read", write: writeTournamentGetRequest, read: readTournament,
 };
@@ -4787,7 +4793,7 @@ export class Operations {
   }
 
   readonly board = {
-    /** Submits a score. */
+    /** Submits a score. Of two equal scores, the earlier ranks first. */
     submit: (request: LeaderboardSubmitRequest, options?: CallOptions): Promise<LeaderboardSubmitReply> =>
       this.#send(BOARD_SUBMIT, request, options, request?.board),
     /** Removes an owner's record from a board. */
@@ -4825,13 +4831,13 @@ export class Operations {
   readonly tournament = {
     /**
 * Joins a tournament's current round, or its first round if it has not started. It creates a record
-     * without a score. It has no effect unless the tournament requires joining.
+     * without a score, which ranks last. It has no effect unless the tournament requires joining.
      */
     join: (request: LeaderboardJoinRequest, options?: CallOptions): Promise<LeaderboardJoinReply> =>
       this.#send(TOURNAMENT_JOIN, request, options, request?.board),
     /**
-* Writes a score to a tournament. Each accepted write uses one attempt, even if the score does not
-     * improve.
+* Writes a score to a tournament with Nakama's semantics. Each accepted write uses one attempt, even
+     * if the score does not improve.
      */
     write: (request: LeaderboardWriteRequest, options?: CallOptions): Promise<LeaderboardWriteReply> =>
       this.#send(TOURNAMENT_WRITE, request, options, request?.board),
@@ -4841,6 +4847,12 @@ export class Operations {
      */
     remove: (request: LeaderboardRemoveRequest, options?: CallOptions): Promise<LeaderboardRemoveReply> =>
       this.#send(TOURNAMENT_REMOVE, request, options, request?.board),
+    /**
+* Submits a score to a tournament by the rules of Submit, so the earlier of two equal scores ranks
+     * first. Each accepted score uses one attempt, even if it is no better.
+     */
+    submit: (request: LeaderboardWriteRequest, options?: CallOptions): Promise<LeaderboardWriteReply> =>
+      this.#send(TOURNAMENT_SUBMIT, request, options, request?.board),
     /** Returns a tournament's current status. */
     get: (request: TournamentGetRequest, options?: CallOptions): Promise<Tournament> =>
       this.#send(TOURNAMENT_GET, request, options),

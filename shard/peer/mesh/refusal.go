@@ -74,6 +74,11 @@ func (m *Mesh) checkCompatible(g *handshake) *peer.Refusal {
 	switch {
 	case us.instance == them.instance:
 		return itself()
+	case !joining && us.cluster == none && them.cluster != none:
+		return notJoined(us)
+	case !joining && them.cluster == none && us.cluster != none:
+		// It may have lost its disk. BadCluster's advice could then destroy the last good copy.
+		return notJoined(them)
 	case us.cluster != them.cluster && !(joining && (us.cluster == none || them.cluster == none)):
 		return refuse(peer.BadCluster, "node %d belongs to cluster %v and node %d to %v: correct "+
 			"`join`, or restart the misplaced node with an empty data directory",

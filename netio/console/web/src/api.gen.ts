@@ -181,6 +181,7 @@ export interface AuditRequest {
 
 export interface BackupQuery {
   keys?: number | undefined;
+  records?: number | undefined;
 }
 
 export interface BanRequest {

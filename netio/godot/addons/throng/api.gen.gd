@@ -1075,10 +1075,10 @@ class LeaderboardRecord:
 	var username: String = ""
 ## Optional and not unique.
 	var display_name: String = ""
-## [code]created[/code] is when the record was created, in Unix seconds. Only a
-	## [code]board.write[/code] request sets it.
+## [code]created[/code] is when the record was created, in Unix seconds. A [code]board.submit[/code]
+	## request does not set it.
 	var created: int = 0
-## How often the record was written; 0 unless a [code]board.write[/code] request has written it.
+## How often it was written; 0 after only a join or a [code]board.submit[/code] request.
 	var writes: int = 0
 ## [code]extra_attempts[/code] is the number of attempts granted to the owner beyond the
 	## tournament's limit.
@@ -2279,7 +2279,7 @@ class BoardOperations:
 	func _init(sender: Sender) -> void:
 		_sender = sender
 
-## Submits a score.
+## Submits a score. Of two equal scores, the earlier ranks first.
 	## [br][param score]:
 ## Any value except -2^63.
 	## [br][param subscore]:
@@ -2520,7 +2520,7 @@ class TournamentOperations:
 		_sender = sender
 
 ## Joins a tournament's current round, or its first round if it has not started. It creates a record
-	## without a score. It has no effect unless the tournament requires joining.
+	## without a score, which ranks last. It has no effect unless the tournament requires joining.
 	## [br][param owner]:
 ## Defaults to the caller; only a backend may name another.
 	func join(
@@ -2541,8 +2541,8 @@ class TournamentOperations:
 		await _sender.send("tournament.join", 0x0106, Sender.Mode.NUMBERED, w, reply, board, cancel)
 		return reply
 
-## Writes a score to a tournament. Each accepted write uses one attempt, even if the score does not
-	## improve.
+## Writes a score to a tournament with Nakama's semantics. Each accepted write uses one attempt,
+	## even if the score does not improve.
 	## [br][param score]:
 ## Any value except -2^63.
 	## [br][param subscore]:
@@ -2605,6 +2605,51 @@ class TournamentOperations:
 			w.nil()
 		var reply := LeaderboardRemoveReply.new()
 		await _sender.send("tournament.remove", 0x0109, Sender.Mode.NUMBERED, w, reply, board, cancel)
+		return reply
+
+## Submits a score to a tournament by the rules of Submit, so the earlier of two equal scores ranks
+	## first. Each accepted score uses one attempt, even if it is no better.
+	## [br][param score]:
+## Any value except -2^63.
+	## [br][param subscore]:
+## Any value except -2^63.
+	## [br][param metadata]:
+## [code]metadata[/code] is game-defined text, such as JSON. If it is empty, the record keeps its
+	## metadata. It is null or JSON.
+	## [br][param operator]:
+## If this is set, the write uses the given [code]operator[/code] instead of the board's.
+	## [br][param owner]:
+## Defaults to the caller; only a backend may name another.
+	func submit(
+		board: String,
+		score: int,
+		subscore: int = 0,
+		metadata: Variant = null,
+		operator: ScoreOperator = ScoreOperator.UNSET,
+		owner: String = "",
+		cancel: ThrongCancel = null,
+	) -> LeaderboardWriteReply:
+		var w := Writer.new()
+		var n := 7
+		w.array(n)
+		w.field("board").string(board)
+		if owner:
+			w.field("owner").id(owner)
+		else:
+			w.nil()
+		w.field("score").number(score)
+		w.field("subscore").number(subscore)
+		if metadata != null:
+			w.field("metadata").json(metadata)
+		else:
+			w.nil()
+		if operator != ScoreOperator.UNSET:
+			w.field("operator").number(operator)
+		else:
+			w.nil()
+		w.nil()
+		var reply := LeaderboardWriteReply.new()
+		await _sender.send("tournament.submit", 0x010F, Sender.Mode.NUMBERED, w, reply, board, cancel)
 		return reply
 
 ## Returns a tournament's current status.
