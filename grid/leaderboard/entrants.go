@@ -21,7 +21,7 @@ func hasWrites(d *ranking.Detail) bool { return d != nil && d.Writes > 0 }
 
 // hasNoScore reports whether a record is stored as that of an entrant without a score.
 func (x *board) hasNoScore(l *ranking.Line) bool {
-	return l.Score == noScore && x.rules != nil && !hasWrites(l.Detail)
+	return l.Score == noScore && l.Sub == noScore && x.rules != nil && !hasWrites(l.Detail)
 }
 
 // scores returns the score and subscore that readers see.
