@@ -56,6 +56,7 @@ var commands = grid.Handlers[*Boards]{
 	kindReceipt:       (*Boards).receiveReceipt,
 	kindHold:          grid.Action((*Boards).holdStripe),
 	kindReleaseStripe: grid.Action((*Boards).release),
+	kindConfirmClose:  grid.Command((*Boards).confirmClose),
 }
 
 // apply calls the handlers of record writes directly, because they are hot and may be redirected.

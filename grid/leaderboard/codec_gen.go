@@ -40,6 +40,100 @@ func (abandonCommand) Codec() pack.Codec[abandonCommand] {
 	}
 }
 
+// appendStripeKeysQuery appends r to b as a msgpack array.
+func appendStripeKeysQuery(b []byte, r stripeKeysQuery) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendString(b, r.board)
+	return b
+}
+
+// decodeStripeKeysQuery decodes one stripeKeysQuery, skipping any fields that a later version added.
+func decodeStripeKeysQuery(in *pack.Cursor) (r stripeKeysQuery, err error) {
+	more := in.Fields(1)
+	if r.board, err = readBoardName(in); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (stripeKeysQuery) Codec() pack.Codec[stripeKeysQuery] {
+	return pack.Codec[stripeKeysQuery]{
+		Append: appendStripeKeysQuery,
+		Parse: func(b []byte) (r stripeKeysQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeStripeKeysQuery(&in)
+		},
+	}
+}
+
+// appendStripeKeys appends r to b as a msgpack array.
+func appendStripeKeys(b []byte, r stripeKeys) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendArray(b, len(r.keys))
+	for i := range r.keys {
+		b = pack.AppendString(b, r.keys[i])
+	}
+	return b
+}
+
+// decodeStripeKeys decodes one stripeKeys, skipping any fields that a later version added.
+func decodeStripeKeys(in *pack.Cursor) (r stripeKeys, err error) {
+	more := in.Fields(1)
+	count := in.Array()
+	var list []string
+	for range count {
+		var e string
+		e = string(in.String())
+		list = append(list, e)
+	}
+	r.keys = list
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (stripeKeys) Codec() pack.Codec[stripeKeys] {
+	return pack.Codec[stripeKeys]{
+		Append: appendStripeKeys,
+		Parse: func(b []byte) (r stripeKeys, err error) {
+			in := pack.NewCursor(b)
+			return decodeStripeKeys(&in)
+		},
+	}
+}
+
+// appendConfirmCloseCommand appends r to b as a msgpack array.
+func appendConfirmCloseCommand(b []byte, r confirmCloseCommand) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendString(b, r.key)
+	b = pack.AppendInt(b, r.at)
+	return b
+}
+
+// decodeConfirmCloseCommand decodes one confirmCloseCommand, skipping any fields that a later version added.
+func decodeConfirmCloseCommand(in *pack.Cursor) (r confirmCloseCommand, err error) {
+	more := in.Fields(2)
+	if r.key, err = readBoardName(in); err != nil {
+		return r, err
+	}
+	r.at = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (confirmCloseCommand) Codec() pack.Codec[confirmCloseCommand] {
+	return pack.Codec[confirmCloseCommand]{
+		Append: appendConfirmCloseCommand,
+		Parse: func(b []byte) (r confirmCloseCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeConfirmCloseCommand(&in)
+		},
+	}
+}
+
 // appendCorrectCommand appends r to b as a msgpack array.
 func appendCorrectCommand(b []byte, r correctCommand) []byte {
 	n := 8

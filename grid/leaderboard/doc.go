@@ -100,6 +100,9 @@
 // (gather.seek). The stripes are read at different moments, so results are exact only when there
 // are no concurrent writes.
 //
+// Each stripe resets by its own slot's time. A callback therefore starts only after all stripes
+// have confirmed that they have closed its period (closing.go).
+//
 // # Shadow bans
 //
 // Records of shadow-banned players are stored on a separate shadow board (shadow.go). Such a

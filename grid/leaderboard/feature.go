@@ -25,6 +25,8 @@ var Feature = grid.Feature{
 		{Kind: kindRename, Name: "board.rename", Write: true, Idempotent: true, Since: editLevel},
 		{Kind: kindAbandon, Name: "board.abandon", Write: true, Idempotent: true, Frees: true,
 			Since: abandonLevel},
+		{Kind: kindConfirmClose, Name: "board.confirm_close", Write: true, Idempotent: true,
+			Frees: true, Since: closingLevel},
 		{Kind: kindImportBoards, Name: "board.import", Write: true, Idempotent: true, Since: 3},
 		{Kind: kindImportRecords, Name: "board.import_records", Write: true, Idempotent: true,
 			Since: 3},

@@ -344,7 +344,7 @@ func TestHiddenRecordsLeaveWithTheirPeriod(t *testing.T) {
 // A new command must be deferrable and in randomCommand, or else be listed here.
 func TestEveryCommandIsReadyForGaps(t *testing.T) {
 	readsNoClosedPeriod := []grid.Kind{KindCreate, KindDelete, KindRanks, KindEdit, kindAbandon, kindStripe,
-		kindUnstripe, kindUnstriped, KindRelease, kindReceipt, kindHold, kindReleaseStripe}
+		kindUnstripe, kindUnstriped, KindRelease, kindReceipt, kindHold, kindReleaseStripe, kindConfirmClose}
 	halts := []grid.Kind{kindImportBoards}
 	for kind := range commands {
 		if !slices.Contains(slices.Concat(deferrable, readsNoClosedPeriod, halts), kind) {

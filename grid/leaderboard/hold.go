@@ -16,6 +16,8 @@ import (
 //
 // The root copies each change to the other stripes, and every stripe to its shadow board. Holds
 // belong to the board rather than to its periods, so a replica with a gap has the same ones.
+// A stripe does not acknowledge a hold, and may receive it before its own reset or after the job
+// has started. A hold therefore says nothing about whether the period is closed; see closing.go.
 
 // holdLevel is the feature level from which callbacks hold their periods.
 const holdLevel = 8
@@ -145,7 +147,7 @@ func (b *Boards) holdStripe(t *grid.Turn, c holdCommand) error {
 	if !found {
 		return nil
 	}
-	x = b.rankEntrantsLast(x) // the callback is about to read the round
+	x = b.rankEntrantsLast(x) // a stripe has no timer for the end of a round
 	next := x.held.with(hold{c.end, c.at})
 	next.announced = c.at
 	b.expireWithHidden(b.setHolds(x, next), t.Stamp)

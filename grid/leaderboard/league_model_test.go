@@ -3,6 +3,7 @@ package leaderboard
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -28,6 +29,11 @@ type league struct {
 	queued  []job.Job         // callbacks that wait for their outcome
 	failed  []job.Job         // callbacks that have failed, and that nobody has released
 	periods map[int64][]entry // by end
+
+	// lag is how far the time of the other slots is behind stamp, which is then only the root's. The league's Calls
+	// use it, and implement only what StripesClosed needs.
+	lag int64
+	grid.Calls
 }
 
 // entry is a record of the model.
@@ -76,8 +82,72 @@ func (s *league) pass(seconds int64) {
 	s.tick(s.stamp)
 }
 
+func (s *league) AtLevel(level uint64) bool { return s.level >= level }
+
+func (s *league) Query(_ context.Context, slot grid.Slot, kind grid.Kind, body []byte) ([]byte, error) {
+	return s.query(slot, kind, body, nil)
+}
+
+func (s *league) Repeat(_ context.Context, slot grid.Slot, kind grid.Kind, body []byte) ([]byte, error) {
+	stamp := s.stamp
+	if slot != grid.SlotOf("b") {
+		stamp -= s.lag
+	}
+	return s.at(slot).Apply(s.turn(slot, stamp), kind, body, nil)
+}
+
+// mayStart reports whether a callback would start now.
+func (s *league) mayStart(j job.Job) bool {
+	s.Helper()
+	closed, err := StripesClosed(context.Background(), s, j.Subject, j.At)
+	if err != nil {
+		s.Fatal(err)
+	}
+	return closed
+}
+
+// closeLate lets the root close the period or round a second before the other stripes, which take scores meanwhile. If
+// the callback may start by then, it must see the same standings as after those scores.
+func (s *league) closeLate(t *rapid.T) {
+	end := s.end()
+	closes := end
+	if rules := s.create.Tournament; rules != nil {
+		closes += rules.Duration - 60
+	}
+	early := closes - 1 - s.stamp/second
+	if early <= 0 {
+		return
+	}
+	s.pass(early)
+	late, home := s.stamp, grid.SlotOf("b")
+	s.stamp = closes * second
+	s.lag = s.stamp - late
+	s.at(home).Tick(s.turn(home, s.stamp))
+	started := s.mayStart(s.queued[len(s.queued)-1])
+	seen := s.page(end)
+
+	s.stamp = late
+	s.lag = 0
+	for n := range players {
+		// The test's clock is that of the late stripes now, so the root's players must not play.
+		owner := person(n)
+		isLate := s.create.Stripes > 0 && stripeOf(&owner, s.create.Stripes) != 0
+		if isLate && rapid.Bool().Draw(t, "plays late") {
+			s.playAs(t, n)
+		}
+	}
+	if started {
+		same(s, "the standings that the callback has seen", seen, s.page(end), nil, fault.OK)
+	}
+	s.stamp = closes * second
+	s.pass(0)
+}
+
 func (s *league) succeed(i int) {
 	j := s.queued[i]
+	if !s.mayStart(j) {
+		s.Fatalf("%+v waits, although all stripes have closed", j)
+	}
 	s.queued = slices.Delete(s.queued, i, i+1)
 	s.Send(grid.SlotOf("b"), kindReceipt, j.Append(pack.AppendArray(nil, j.Fields())))
 	s.pass(0)
@@ -115,12 +185,13 @@ func (s *league) order(a, b entry) int {
 	return cmp.Or(byScore, cmp.Compare(a.stamp, b.stamp))
 }
 
-func (s *league) play(t *rapid.T) {
+const players = 9
+
+func (s *league) playAs(t *rapid.T, n int) {
 	rules, end := s.create.Tournament, s.end()
 	if rules != nil && s.stamp/second%60 >= rules.Duration {
 		return
 	}
-	n := rapid.IntRange(0, 8).Draw(t, "player")
 	by := grid.Caller{User: person(n), Username: "p", Shadowed: n == 0}
 	i := slices.IndexFunc(s.periods[end], func(e entry) bool { return e.owner == by.User })
 	if i < 0 {
@@ -182,8 +253,10 @@ func (s *league) step(t *rapid.T) {
 		for _, b := range s.boards {
 			b.Swap(new(gridtest.Disk))
 		}
+	case dice < 11:
+		s.closeLate(t)
 	default:
-		s.play(t)
+		s.playAs(t, rapid.IntRange(0, players-1).Draw(t, "player"))
 	}
 	maps.DeleteFunc(s.periods, func(end int64, _ []entry) bool {
 		isHeld := slices.ContainsFunc(slices.Concat(s.queued, s.failed),
@@ -220,8 +293,9 @@ func (s *league) check() {
 	}
 }
 
-// TestLeagueAgainstModel checks that the earlier score wins a tie, that entrants without a score rank last, and that a
-// period stays exactly as long as its callbacks or its retention time need it.
+// TestLeagueAgainstModel checks that the earlier score wins a tie, that entrants without a score rank last, that a
+// callback sees the final standings, and that a period stays exactly as long as its callbacks or its retention time
+// need it.
 func TestLeagueAgainstModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		r := CreateRequest{

@@ -115,6 +115,34 @@ func TestEntrantsOfAnOlderRoundRankLast(t *testing.T) {
 	}
 }
 
+func TestCallbackOfAnOlderRoundOvertakesTheHolds(t *testing.T) {
+	s := newLeague(t, lastRelease, CreateRequest{Sort: Ascending, Stripes: 4,
+		Tournament: &Rules{Duration: 40, JoinRequired: true}})
+	for n := range 4 {
+		s.send(playerNumber(n), KindJoin, &JoinRequest{Board: "b"})
+	}
+	s.send(playerNumber(2), KindAttempt, &WriteRequest{Board: "b", Score: 60})
+	s.level = closingLevel
+	s.stamp += 40 * second
+	s.tick(s.stamp)
+	if !s.mayStart(s.queued[0]) {
+		t.Fatal("the callback waits")
+	}
+	s.expect(noon+60, "p2 60/0", "p0 0/0", "p1 0/0", "p3 0/0")
+}
+
+func TestCallbackFromAWrongClockDoesNotWaitForStripes(t *testing.T) {
+	s := newLeague(t, closingLevel, CreateRequest{Stripes: 4})
+	s.pass(60)
+	s.stamp -= 30 * second
+	for slot, b := range s.boards {
+		b.Rewind(s.turn(slot, s.stamp), 0)
+	}
+	if !s.mayStart(s.queued[0]) {
+		t.Error("the callback waits")
+	}
+}
+
 func TestCorrectingAnEntrant(t *testing.T) {
 	s := newLeague(t, entrantsLastLevel, CreateRequest{Sort: Ascending,
 		Tournament: &Rules{Duration: 40, JoinRequired: true}})

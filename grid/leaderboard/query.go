@@ -18,8 +18,8 @@ const shortPageRecords = replyBytes / (RecordMetadataBytesMax + 4<<10)
 var errReplySize = fault.New(fault.ResourceExhausted,
 	"the records have too much metadata for one reply: request fewer records or owners")
 
-// queries lists the queries about a whole slot. Reads of one board are not in a table, because they
-// are hot and their replies may be partial.
+// queries lists the internal queries that may block. Clients' reads are not in a table, because
+// they are hot and their replies may be partial.
 var queries = grid.Handlers[*Boards]{
 	kindListed:        grid.Query((*Boards).list),
 	kindOwned:         grid.Query((*Boards).owned),
@@ -27,6 +27,7 @@ var queries = grid.Handlers[*Boards]{
 	kindMisplaced:     grid.Query((*Boards).hasMisplaced),
 	kindExportBoards:  grid.Query((*Boards).exportBoards),
 	kindExportRecords: grid.Query((*Boards).exportRecords),
+	kindStripeKeys:    grid.Query((*Boards).listStripes),
 }
 
 const unknownQuery = "boards have no query"

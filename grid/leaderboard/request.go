@@ -55,6 +55,9 @@ const (
 	kindHold          grid.Kind = 0x018C // outbox message: keep a stripe's period for a callback
 	kindReleaseStripe grid.Kind = 0x018D // outbox message: undo kindHold
 
+	kindConfirmClose grid.Kind = 0x018E // command: check that a stripe has closed a period
+	kindStripeKeys   grid.Kind = 0x0197 // query: list a board's stripes
+
 	kindRename   grid.Kind = 0x0188 // replaces owners' names in their records
 	kindMisnamed grid.Kind = 0x0196 // queries whether a kindRename is needed
 

@@ -2,6 +2,7 @@ package callback
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -85,8 +86,19 @@ func (d *Due) arguments(vm nk.VM) []any {
 	return []any{d.At}
 }
 
+var errStripeOpen = errors.New("a stripe of the board still takes scores: its clock is behind")
+
 // boardDue describes a leaderboard or tournament job. It returns nil if the board has been deleted.
+// After an error, such as errStripeOpen, the job is interrupted and tried again.
 func (s *Set) boardDue(ctx context.Context, j job.Job) (*Due, error) {
+	// A resumed job must ask again, so the answer stays out of its history.
+	closed, err := leaderboard.StripesClosed(job.WithoutHistory(ctx), s.Host.Calls, j.Subject, j.At)
+	if err != nil {
+		return nil, err
+	}
+	if !closed {
+		return nil, errStripeOpen
+	}
 	r := leaderboard.InfoRequest{Board: j.Subject}
 	info, err := backend.Do(ctx, s.backend(), leaderboard.Info, &r)
 	switch {
