@@ -36,7 +36,7 @@ func TestTicketsReturnWhenTheHookFails(t *testing.T) {
 		}
 		w.failOver()
 	}
-	if *calls < 5 || *calls > 10 {
+	if *calls < 7 || *calls > 11 { // with the longest and the shortest rests
 		t.Errorf("the hook ran %d times in a minute", *calls)
 	}
 	if !slices.Equal(w.status(1).Tickets, []grid.ID{own, other}) ||

@@ -102,11 +102,17 @@ func (w *world) Repeat(_ context.Context, _ grid.Slot, kind grid.Kind, body []by
 }
 
 // turn runs a function as if it were a command in the pool's slot, and records the match pushes that result.
+// allAttached is the grid.Sessions of a world in which no player is away.
+type allAttached struct{ grid.Sessions }
+
+func (allAttached) Attached(grid.ID) bool { return true }
+
 func (w *world) turn(do func(*grid.Turn)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.now++
-	t := &grid.Turn{Stamp: w.now, Outbox: w, Addresses: w, Effects: new(grid.Effects), FeatureLevel: w.level}
+	t := &grid.Turn{Stamp: w.now, Outbox: w, Addresses: w, Sessions: allAttached{}, Effects: new(grid.Effects),
+		FeatureLevel: w.level}
 	do(t)
 	for _, p := range t.Effects.Pushes {
 		if in := pack.NewCursor(t.Effects.Of(p.Body)); p.Kind == KindMatched {
