@@ -142,7 +142,7 @@ func (p *pool) cancel(t *grid.Turn, own ownTicket) error {
 	x, _ := p.playerOf(Member{Session: own.session, User: own.user})
 	e := p.waiting(x, own.id)
 	if e == nil {
-		return errNoTicket
+		return p.cancelOther(x, own.id)
 	}
 	p.remove(t, e.number)
 	return nil

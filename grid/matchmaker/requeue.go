@@ -38,6 +38,19 @@ func (p *pool) cancelledBy(m *pendingMatch) (others []*entry) {
 	return others
 }
 
+// cancelOther removes a ticket that a player's match has cancelled, so that it cannot return. It
+// returns errNoTicket if there is none.
+func (p *pool) cancelOther(x player, id grid.ID) error {
+	m, _ := p.matches.Get(x.match)
+	i := slices.IndexFunc(m.others, func(e *entry) bool { return e.ID == id && e.has(x.user) })
+	if i < 0 {
+		return errNoTicket
+	}
+	m.others = slices.Concat(m.others[:i], m.others[i+1:]) // a clone may share the slice
+	p.matches.Set(x.match, m)
+	return nil
+}
+
 // requeue deletes a match whose hook has failed, and returns its tickets to the pool. They keep
 // their numbers, and thereby their waiting times. Tickets of players who have left are dropped.
 func (p *pool) requeue(t *grid.Turn, number int64, m pendingMatch) {

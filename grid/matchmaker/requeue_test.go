@@ -75,6 +75,27 @@ func TestOnlyValidTicketsReturn(t *testing.T) {
 	}
 }
 
+// A match cancels its players' other tickets. One that its player removes while the hook runs must stay removed.
+func TestRemovedTicketDoesNotReturn(t *testing.T) {
+	w, _ := failingWorld(t, requeueLevel)
+	other, _ := w.add(of(9, 9), 1)
+	own, _ := w.add(of(2, 2), 1)
+	w.add(of(2, 2), 2)
+	w.hooks.Matched = func(context.Context, []Entrant) grid.ID {
+		if err := w.write(prepareTicket, KindRemove, 2, &TicketRequest{other}); err == nil {
+			t.Error("another player has removed the ticket")
+		}
+		if err := w.write(prepareTicket, KindRemove, 1, &TicketRequest{other}); err != nil {
+			t.Errorf("removing the ticket: %v", err)
+		}
+		return Failed()
+	}
+	w.pass(0)
+	if got := w.status(1).Tickets; !slices.Equal(got, []grid.ID{own}) {
+		t.Errorf("the player has the tickets %v, want only %v", got, own)
+	}
+}
+
 // The last release cannot return tickets, so the players get a match that they cannot join.
 func TestFailedHookGivesNoRelayedMatchBeforeAnUpgrade(t *testing.T) {
 	w, _ := failingWorld(t, requeueLevel-1)
