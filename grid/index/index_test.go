@@ -91,7 +91,7 @@ func (w *world) write(all ...storage.Object) {
 
 func find(ctx context.Context, x *index.Indexes, r index.FindRequest) (storage.ListReply, error) {
 	in := pack.NewCursor(r.Append(nil))
-	b, err := x.Serve(ctx, nil, &in, r.Fields(), nil)
+	b, err := x.Serve(ctx, &grid.Caller{Server: true}, &in, r.Fields(), nil)
 	if err != nil {
 		return storage.ListReply{}, err
 	}

@@ -84,7 +84,7 @@ func TestDefinedMatch(t *testing.T) {
 			t.ok(own !== m); t.equal(t.play("game", c, {code, create: false}), own)
 			t.ok(/unknown/.test(t.throws(() => t.play("game", c, {cod: code})).message))
 			t.ok(/unknown/.test(t.throws(() => t.play("game", c, {Code: code})).message))`,
-		"an empty code is no public match": `for (const code of ["", " ", null])
+		"an empty code is no public match": `for (const code of ["", " "])
 				t.throws(() => t.play("game", b, {code}))
 			t.throws(() => t.nk.matchPlay("game", [b], "")); t.equal(t.match(m).players, [a])
 			t.ok(/no match has/.test(t.throws(() => t.play("game", b, {code: "", create: false})).message))

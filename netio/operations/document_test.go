@@ -111,6 +111,9 @@ func TestAllOfTheDocument(t *testing.T) {
 			continue
 		}
 		full := sample(d.request(name))
+		if name == "notification.send" {
+			delete(full.(object), "everyone") // it excludes users
+		}
 		if _, wrong := o.NewRequest(full); wrong != nil {
 			t.Errorf("%s: %v", name, wrong.Fault())
 		}

@@ -35,14 +35,7 @@ func partySubjects() map[grid.Kind]subjectOf {
 }
 
 // longName is so long that its length takes two bytes in a command.
-var longName = strings.Repeat("l", grid.StreamNameBytesMax)
-
-// Command.Subject must return the same key that Prepare used to route the command.
-func TestSubject(t *testing.T) {
-	caller := grid.Caller{User: grid.ID{1}, Server: true, Session: 9}
-	room := func(b []byte) []byte { return grid.AppendStream(b, grid.AppendKey(nil, grid.StreamRoom, longName)) }
-	number := func(b []byte) []byte { return pack.AppendUint(b, 1) }
-	text := func(b []byte) []byte { return pack.AppendString(b, "hi") }
+func boardSubjects() map[grid.Kind]subjectOf {
 	board := leaderboard.CreateRequest{Board: "b"}
 	score := leaderboard.SubmitRequest{Board: "b", Owner: grid.ID{1}}
 	write := leaderboard.WriteRequest{Board: "b", Owner: grid.ID{1}}
@@ -53,35 +46,47 @@ func TestSubject(t *testing.T) {
 	keep := leaderboard.KeepRequest{Board: "b", Seconds: 1}
 	edit, ranks := leaderboard.EditRequest{Board: "b"}, leaderboard.RanksRequest{Board: "b"}
 	release := leaderboard.ReleaseRequest{Board: "b", Period: 1}
-	end := session.EndRequest{Session: 9}
-	join := session.JoinRequest{User: caller.User, Key: string(grid.AppendKey(nil, grid.StreamRoom, "lobby"))}
-	leave := session.LeaveRequest{User: join.User, Key: join.Key}
-	requests := map[grid.Kind]subjectOf{
-		leaderboard.KindCreate:      {board.Fields(), []func([]byte) []byte{board.Append}, "b"},
-		leaderboard.KindDelete:      {gone.Fields(), []func([]byte) []byte{gone.Append}, "b"},
-		leaderboard.KindKeep:        {keep.Fields(), []func([]byte) []byte{keep.Append}, "b"},
-		leaderboard.KindRanks:       {ranks.Fields(), []func([]byte) []byte{ranks.Append}, "b"},
-		leaderboard.KindEdit:        {edit.Fields(), []func([]byte) []byte{edit.Append}, "b"},
-		leaderboard.KindSubmit:      {score.Fields(), []func([]byte) []byte{score.Append}, "b"},
-		leaderboard.KindWrite:       {write.Fields(), []func([]byte) []byte{write.Append}, "b"},
-		leaderboard.KindAttempt:     {write.Fields(), []func([]byte) []byte{write.Append}, "b"},
-		leaderboard.KindWithdraw:    {record.Fields(), []func([]byte) []byte{record.Append}, "b"},
-		leaderboard.KindJoin:        {entry.Fields(), []func([]byte) []byte{entry.Append}, "b"},
-		leaderboard.KindAddAttempts: {more.Fields(), []func([]byte) []byte{more.Append}, "b"},
-		leaderboard.KindRemove:      {record.Fields(), []func([]byte) []byte{record.Append}, "b"},
-		session.KindTrack:           {1, []func([]byte) []byte{room}, caller.User.String()},
-		session.KindUntrack:         {1, []func([]byte) []byte{room}, caller.User.String()},
-		session.KindEnd:             {end.Fields(), []func([]byte) []byte{end.Append}, caller.User.String()},
-		session.KindJoin:            {join.Fields(), []func([]byte) []byte{join.Append}, caller.User.String()},
-		session.KindLeave:           {leave.Fields(), []func([]byte) []byte{leave.Append}, caller.User.String()},
-		chat.KindSend:               {2, []func([]byte) []byte{room, text}, longName},
-		chat.KindUpdate:             {3, []func([]byte) []byte{room, number, text}, longName},
-		chat.KindRemove:             {2, []func([]byte) []byte{room, number}, longName},
-
+	return map[grid.Kind]subjectOf{
+		leaderboard.KindCreate:        {board.Fields(), []func([]byte) []byte{board.Append}, "b"},
+		leaderboard.KindDelete:        {gone.Fields(), []func([]byte) []byte{gone.Append}, "b"},
+		leaderboard.KindKeep:          {keep.Fields(), []func([]byte) []byte{keep.Append}, "b"},
+		leaderboard.KindRanks:         {ranks.Fields(), []func([]byte) []byte{ranks.Append}, "b"},
+		leaderboard.KindEdit:          {edit.Fields(), []func([]byte) []byte{edit.Append}, "b"},
+		leaderboard.KindSubmit:        {score.Fields(), []func([]byte) []byte{score.Append}, "b"},
+		leaderboard.KindWrite:         {write.Fields(), []func([]byte) []byte{write.Append}, "b"},
+		leaderboard.KindAttempt:       {write.Fields(), []func([]byte) []byte{write.Append}, "b"},
+		leaderboard.KindWithdraw:      {record.Fields(), []func([]byte) []byte{record.Append}, "b"},
+		leaderboard.KindJoin:          {entry.Fields(), []func([]byte) []byte{entry.Append}, "b"},
+		leaderboard.KindAddAttempts:   {more.Fields(), []func([]byte) []byte{more.Append}, "b"},
+		leaderboard.KindRemove:        {record.Fields(), []func([]byte) []byte{record.Append}, "b"},
 		leaderboard.KindRelease:       {release.Fields(), []func([]byte) []byte{release.Append}, "b"},
 		leaderboard.KindSubmitRecord:  {write.Fields(), []func([]byte) []byte{write.Append}, "b"},
 		leaderboard.KindSubmitAttempt: {write.Fields(), []func([]byte) []byte{write.Append}, "b"},
 	}
+}
+
+var longName = strings.Repeat("l", grid.StreamNameBytesMax)
+
+// Command.Subject must return the same key that Prepare used to route the command.
+func TestSubject(t *testing.T) {
+	caller := grid.Caller{User: grid.ID{1}, Server: true, Session: 9}
+	room := func(b []byte) []byte { return grid.AppendStream(b, grid.AppendKey(nil, grid.StreamRoom, longName)) }
+	number := func(b []byte) []byte { return pack.AppendUint(b, 1) }
+	text := func(b []byte) []byte { return pack.AppendString(b, "hi") }
+	end := session.EndRequest{Session: 9}
+	join := session.JoinRequest{User: caller.User, Key: string(grid.AppendKey(nil, grid.StreamRoom, "lobby"))}
+	leave := session.LeaveRequest{User: join.User, Key: join.Key}
+	requests := map[grid.Kind]subjectOf{
+		session.KindTrack:   {1, []func([]byte) []byte{room}, caller.User.String()},
+		session.KindUntrack: {1, []func([]byte) []byte{room}, caller.User.String()},
+		session.KindEnd:     {end.Fields(), []func([]byte) []byte{end.Append}, caller.User.String()},
+		session.KindJoin:    {join.Fields(), []func([]byte) []byte{join.Append}, caller.User.String()},
+		session.KindLeave:   {leave.Fields(), []func([]byte) []byte{leave.Append}, caller.User.String()},
+		chat.KindSend:       {2, []func([]byte) []byte{room, text}, longName},
+		chat.KindUpdate:     {3, []func([]byte) []byte{room, number, text}, longName},
+		chat.KindRemove:     {2, []func([]byte) []byte{room, number}, longName},
+	}
+	maps.Copy(requests, boardSubjects())
 	maps.Copy(requests, partySubjects())
 	for _, op := range Ops(new(grid.Services)) {
 		if !op.Write || op.Commit != nil || Subject(places[op.Kind>>8]).String() == "" {

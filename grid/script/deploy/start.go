@@ -118,6 +118,9 @@ func (s *starter) deployOwn(ctx context.Context, status *module.Status) error {
 		s.report(ctx, status)
 		return transient{errors.New("another deploy is under way")}
 	}
+	if status.Staged != 0 {
+		s.report(ctx, status) // another starting node may be waiting, as if this one still ran
+	}
 	sources := script.SourceChecksum(s.files)
 	if err := s.noteAttempt(sources, status.Version); err != nil {
 		return err

@@ -92,7 +92,7 @@ func readPlayOptions(c nk.Call) (how playOptions) {
 			c.ArgError(3, name+": "+err.Error())
 		}
 	}
-	isEmpty := given["code"] != nil && how.Code == ""
+	isEmpty := string(given["code"]) == `""` // undefined arrives as null
 	if isEmpty && !how.existing() {
 		c.ArgError(3, "the code is empty: omit it for a public match")
 	}

@@ -2,7 +2,8 @@
 
 import type { CallOptions, Operation, Send } from "./operation.ts";
 import type { Note, Reader } from "./reader.ts";
-import { checkNames, checkNotEmpty, newId, type Int64, type Json, type StreamId } from "./values.ts";
+import type { Int64, Json, StreamId } from "./values.ts";
+import { checkNames, checkNotEmpty, newId } from "./values.ts";
 import type { Writer } from "./writer.ts";
 
 /** The category of an error. */

@@ -65,17 +65,8 @@ func TestWholeGameWithoutKeys(t *testing.T) {
 
 // download saves a backup as the console does.
 func download(t *testing.T, s game.Server, file string) {
-	token, err := secret.Admin.Read(filepath.Join(s.Dir, secret.Admin.Base))
-	program.Must(t, err)
-	q, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+s.HTTP+"/admin/backup", nil)
-	program.Must(t, err)
-	q.Header.Set("Authorization", "Bearer "+token)
-	r, err := http.DefaultClient.Do(q)
-	program.Must(t, err)
-	defer r.Body.Close()
-	var body bytes.Buffer
-	_, err = body.ReadFrom(r.Body)
-	program.Must(t, err, os.WriteFile(file, body.Bytes(), 0o600))
+	body, err := program.Admin(t, s.HTTP, s.Dir).Call(t.Context(), http.MethodPost, "/admin/backup", "")
+	program.Must(t, err, os.WriteFile(file, []byte(body), 0o600))
 }
 
 // checkNoSecrets searches a file or a directory for secrets, both as text and decoded.
