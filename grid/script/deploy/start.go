@@ -161,7 +161,10 @@ func (s *starter) activateLoaded(ctx context.Context, status *module.Status, v *
 	s.tried.Store(&staged)
 	s.report(ctx, status)
 	// A node that runs nothing is starting too, and will load whichever version is active then.
-	hasAnswered := func(r module.Report) bool { return r.Tried == number || r.Runs == 0 }
+	// One that runs a later version has overtaken this deploy, which checkActive then notices.
+	hasAnswered := func(r module.Report) bool {
+		return r.Tried == number || r.Runs == 0 || r.Runs > status.Version
+	}
 	err = s.await(ctx, number, hasAnswered)
 	if err == nil {
 		err = s.checkActive(ctx, status.Version)
