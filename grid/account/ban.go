@@ -32,8 +32,13 @@ func (k handlers) ban(ctx context.Context, c *grid.Caller, r *BanRequest) (done 
 	if err := grid.CheckText("reason", r.Reason); err != nil {
 		return done, err
 	}
-	return done, k.change(ctx, KindSetBanned,
-		&body{user: user, flag: true, text: r.Reason, until: r.Until})
+	ban := body{user: user, flag: true, text: r.Reason, until: r.Until}
+	if r.Until != 0 && !r.Shorten {
+		if err := k.checkLonger(ctx, KindSetBanned, ban); err != nil {
+			return done, err
+		}
+	}
+	return done, k.change(ctx, KindSetBanned, &ban)
 }
 
 // setBanned applies a KindSetBanned command.

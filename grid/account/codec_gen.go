@@ -434,7 +434,11 @@ func (someReply) Codec() pack.Codec[someReply] {
 
 // Fields returns the number of fields that Append appends.
 func (r *MuteRequest) Fields() int {
-	return 3
+	n := 3
+	if r.Shorten {
+		n = 4
+	}
+	return n
 }
 
 // Append appends the fields of the request to b, without an array header.
@@ -442,6 +446,9 @@ func (r *MuteRequest) Append(b []byte) []byte {
 	b = pack.AppendBytes(b, r.User[:])
 	b = pack.AppendInt(b, r.Seconds)
 	b = pack.AppendString(b, r.Reason)
+	if r.Fields() > 3 {
+		b = pack.AppendBool(b, r.Shorten)
+	}
 	return b
 }
 
@@ -457,6 +464,9 @@ func readMute(in *pack.Cursor, n int) (r *MuteRequest, err error) {
 	r.Seconds = in.Int()
 	if n >= 3 {
 		r.Reason = string(in.String())
+	}
+	if n >= 4 {
+		r.Shorten = in.Bool()
 	}
 	if err = in.Err(); err != nil {
 		return r, err
@@ -754,6 +764,9 @@ func (r *BanRequest) Fields() int {
 	if r.Until != 0 {
 		n = 4
 	}
+	if r.Shorten {
+		n = 5
+	}
 	return n
 }
 
@@ -770,6 +783,9 @@ func (r *BanRequest) Append(b []byte) []byte {
 	}
 	if r.Fields() > 3 {
 		b = pack.AppendInt(b, r.Until)
+	}
+	if r.Fields() > 4 {
+		b = pack.AppendBool(b, r.Shorten)
 	}
 	return b
 }
@@ -791,6 +807,9 @@ func readBan(in *pack.Cursor, n int) (r *BanRequest, err error) {
 	}
 	if n >= 4 {
 		r.Until = in.Int()
+	}
+	if n >= 5 {
+		r.Shorten = in.Bool()
 	}
 	return r, in.Err()
 }

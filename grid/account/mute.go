@@ -13,8 +13,8 @@ import (
 // muteSecondsMax is the maximum length of a mute.
 const muteSecondsMax = BanYearsMax * 366 * 24 * 60 * 60
 
-// MuteRequest stops a player from sending and editing chat messages for a while. It replaces any
-// earlier mute.
+// MuteRequest stops a player from sending and editing chat messages for a while. It replaces an
+// earlier mute, unless that lasts longer.
 //
 //codec:generate request read=readMute required=2
 type MuteRequest struct {
@@ -22,6 +22,8 @@ type MuteRequest struct {
 	Seconds int64   `audit:"detail" input:"required"` // how long the mute lasts; 0 lifts it
 	// a note for staff, which clients never receive
 	Reason string `audit:"detail"`
+	// replace a mute that lasts longer
+	Shorten bool `codec:"omitempty" audit:"detail"`
 }
 
 func (r *MuteRequest) validate() error {
@@ -33,7 +35,13 @@ func (r *MuteRequest) validate() error {
 }
 
 func (k handlers) mute(ctx context.Context, _ *grid.Caller, r *MuteRequest) (done Done, _ error) {
-	err := k.change(ctx, kindSetMuted, &body{user: r.User, text: r.Reason, until: r.Seconds})
+	mute := body{user: r.User, text: r.Reason, until: r.Seconds}
+	if r.Seconds > 0 && !r.Shorten {
+		if err := k.checkLonger(ctx, kindSetMuted, mute); err != nil {
+			return done, err
+		}
+	}
+	err := k.change(ctx, kindSetMuted, &mute)
 	if err == nil {
 		k.awaitGateways(ctx, r.User)
 	}

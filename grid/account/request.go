@@ -59,7 +59,7 @@ type FindReply struct {
 }
 
 // BanRequest bans or unbans a user. It ends the user's sessions and revokes all tokens. A ban
-// replaces any earlier ban.
+// replaces an earlier ban, unless that lasts longer.
 //
 //codec:generate request read=readBan
 type BanRequest struct {
@@ -67,6 +67,8 @@ type BanRequest struct {
 	Banned bool    `input:"required"`
 	Reason string  `codec:"omitempty"` // a note for staff, which clients never receive
 	Until  int64   `codec:"omitempty"` // when the ban ends, in Unix microseconds; 0 for never
+	// replace a ban that lasts longer
+	Shorten bool `codec:"omitempty"`
 }
 
 // ShadowRequest sets or lifts a shadow ban. A shadow ban hides a user's messages and scores from

@@ -12,7 +12,7 @@ import (
 // FuzzRequests checks that accepted requests and replies survive an encoding round trip.
 func FuzzRequests(f *testing.F) {
 	f.Add((&FindRequest{Identity: Identity{"custom", "player-0001"}}).Append(nil))
-	f.Add((&BanRequest{grid.ID{1}, true, "spam", 9}).Append(nil))
+	f.Add((&BanRequest{grid.ID{1}, true, "spam", 9, true}).Append(nil))
 	f.Add((&RenameRequest{grid.ID{1}, "ann"}).Append(nil))
 	f.Add((&LinkRequest{grid.ID{1}, Identity{"email", "ann@example.com"}, "correct horse"}).Append(nil))
 	f.Add((&UnlinkRequest{Identity: Identity{Provider: "custom"}}).Append(nil))

@@ -54,7 +54,8 @@ type sanctionCommand struct {
 func (n *Sanction) Prepare(ctx context.Context, s *grid.Services) (all []Command, _ error) {
 	c := Client{Calls: s.Calls}
 	x, err := c.Get(ctx, n.User)
-	if err = cmp.Or(err, (&MuteRequest{n.User, n.MuteSeconds, n.Reason}).validate()); err != nil {
+	mute := MuteRequest{User: n.User, Seconds: n.MuteSeconds, Reason: n.Reason}
+	if err = cmp.Or(err, mute.validate()); err != nil {
 		return nil, err
 	}
 	add := func(kind grid.Kind, b body) {
@@ -96,6 +97,17 @@ func (n *Sanction) Impose(ctx context.Context, s *grid.Services) error {
 // Await waits briefly until the player's connections know of an applied mute or name.
 func (n *Sanction) Await(ctx context.Context, s *grid.Services) {
 	handlers{Client: &Client{Calls: s.Calls}, services: *s}.awaitGateways(ctx, n.User)
+}
+
+// checkLonger returns ErrLonger if a backend's ban or mute would replace a longer one. A backend
+// does not send kindSanction, which ignores request ids, and so would apply a retry again.
+func (k handlers) checkLonger(ctx context.Context, kind grid.Kind, b body) error {
+	x, err := k.Get(ctx, b.user)
+	if err != nil {
+		return err
+	}
+	r := sanctionCommand{kind: uint16(kind), body: b}
+	return r.check(x, k.services.Clock.Micros())
 }
 
 func (r *sanctionCommand) check(x *Account, now int64) error {
