@@ -26,6 +26,9 @@ func (s *service) create(
 	if err := c.Limits.CheckMetadata(len(r.Metadata)); err != nil {
 		return reply, err
 	}
+	if err := checkMost(c, r.Most); err != nil {
+		return reply, err
+	}
 	user, err := c.Whom(r.User)
 	if err != nil {
 		return reply, err

@@ -45,6 +45,11 @@ func (s *service) edit(ctx context.Context, c *grid.Caller, r *UpdateRequest) (D
 		if by != Superadmin && by != Admin {
 			return ErrUpdate
 		}
+		if !x.uncapped && r.Most != x.Most {
+			if err := checkMost(c, r.Most); err != nil {
+				return err
+			}
+		}
 		was := x.Group
 		if r.apply(&x.Group); x.Name != was.Name {
 			if err := x.takeName(); err != nil {

@@ -64,6 +64,15 @@ func (g *Group) check() error {
 	return nil
 }
 
+// checkMost refuses a member limit that a group cannot reach. Nakama accepts any limit, and its
+// games and modules use a huge one to mean none.
+func checkMost(c *grid.Caller, most int) error {
+	if most > MembersMax && !c.Nakama && !c.Script {
+		return fault.OverLimit("a group of %d members: use up to %d", most, MembersMax)
+	}
+	return nil
+}
+
 // readUncheckedID reads an ID in a reply without checking its length.
 func readUncheckedID(in *pack.Cursor) (id grid.ID) {
 	copy(id[:], in.Bytes())

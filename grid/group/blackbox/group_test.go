@@ -183,6 +183,27 @@ func TestRefusals(t *testing.T) {
 }
 
 // TestAdmit checks that only a group's members may join its stream.
+func TestAnUnreachableMemberLimitIsRefused(t *testing.T) {
+	w := newWorld(t, 1)
+	const huge = group.MembersMax + 1
+	player := w.players[0]
+	nakama, script := *player, *player
+	nakama.Nakama = true
+	script.Script = true
+	if _, err := do(w, player, group.Create, &group.CreateRequest{Name: "a", Most: huge}); err == nil {
+		t.Error("the group was created")
+	}
+	for name, c := range map[string]*grid.Caller{"nakama": &nakama, "script": &script} {
+		id := must(w, c, group.Create, &group.CreateRequest{Name: name, Most: huge}).Group.ID
+		must(w, player, group.Update, &group.UpdateRequest{Group: id, Most: huge}) // unchanged
+		must(w, player, group.Update, &group.UpdateRequest{Group: id, Most: group.MembersMax})
+		if _, err := do(w, w.backend, group.Update, &group.UpdateRequest{Group: id, Most: huge}); err == nil {
+			t.Error("the limit was raised")
+		}
+		must(w, c, group.Update, &group.UpdateRequest{Group: id, Most: huge})
+	}
+}
+
 func TestAdmit(t *testing.T) {
 	w := newWorld(t, 2)
 	id := w.create(0, group.CreateRequest{Name: "Owls"})
