@@ -137,7 +137,7 @@ func (r *reversal) request() (q game.ReverseRequest, err error) {
 		return q, exit.Usagef("--withdraw cannot be used with --instead")
 	}
 	q = game.ReverseRequest{LedgerFilter: r.ledgerFilter(), Withdraw: r.withdraw}
-	q.Instead, q.Currencies, err = parseInstead(r.instead, r.cmd.ErrOrStderr())
+	q.Instead, q.Currencies, err = parseInstead(r.instead)
 	return q, err
 }
 

@@ -1,8 +1,6 @@
 package damage
 
 import (
-	"fmt"
-	"io"
 	"regexp"
 	"strconv"
 	"strings"
@@ -28,7 +26,7 @@ const (
 
 // parseInstead returns the amounts and the currencies of a request.
 func parseInstead(
-	texts []string, warnings io.Writer,
+	texts []string,
 ) (amounts map[string]route.Int64, currencies map[string]string, _ error) {
 	amounts = map[string]route.Int64{}
 	currencies = map[string]string{}
@@ -46,8 +44,8 @@ func parseInstead(
 			conflicts = setLast(currencies, c.key, c.currency) || conflicts
 		}
 		if conflicts {
-			fmt.Fprintf(warnings, "warning: --instead names %q twice: only the last value is "+
-				"used; to tell changes apart, write CURRENCY:WRONG=RIGHT\n", c.key)
+			return nil, nil, exit.Usagef("--instead names %q twice: to tell changes apart, "+
+				"write CURRENCY:WRONG=RIGHT", c.key)
 		}
 	}
 	return amounts, currencies, nil

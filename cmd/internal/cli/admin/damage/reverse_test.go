@@ -7,14 +7,14 @@ import (
 	"github.com/thronggrid/throng/netio/admin/game"
 )
 
-func TestInsteadUsesItsLastValue(t *testing.T) {
-	var warnings strings.Builder
-	got, _, err := parseInstead([]string{"coins=1", "gems=5", "gems=5", "coins=2"}, &warnings)
-	if err != nil || got["coins"] != 2 || got["gems"] != 5 {
-		t.Errorf("got %v, %v", got, err)
-	}
-	if text := warnings.String(); !strings.Contains(text, `"coins" twice`) || strings.Contains(text, "gems") {
-		t.Errorf("want a warning for coins only, got %q", text)
+func TestInsteadRefusesTwoValuesForOneKey(t *testing.T) {
+	for values, refused := range map[string]bool{
+		"coins=1 gems=5 coins=2": true, "gems=coins gems=gold": true,
+		"gems=5 gems=5": false, "gems=5 gems=coins": false, "coins:30=3 coins:20=2": false,
+	} {
+		if _, _, err := parseInstead(strings.Fields(values)); (err != nil) != refused {
+			t.Errorf("%s: %v", values, err)
+		}
 	}
 }
 
@@ -46,7 +46,7 @@ func TestFormsOfInstead(t *testing.T) {
 
 func TestAmountForTheRightCurrencyIsNotIgnored(t *testing.T) {
 	var q game.ReverseRequest
-	q.Instead, q.Currencies, _ = parseInstead([]string{"gems=coins", "coins=100"}, nil)
+	q.Instead, q.Currencies, _ = parseInstead([]string{"gems=coins", "coins=100"})
 	err := checkMappedAmounts(q, game.ReversedWallets{Matched: []string{"gems"}})
 	if err == nil || !strings.Contains(err.Error(), "gems=coins:100") {
 		t.Errorf("without changes of coins: %v", err)
