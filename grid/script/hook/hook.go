@@ -45,7 +45,7 @@ func Join(scripts map[string]Script, ops []grid.Op, log *slog.Logger) (call.Hook
 	for _, name := range slices.Sorted(maps.Keys(scripts)) {
 		if r := known[name]; r != nil {
 			s := &script{r.inCamelCase(scripts[name]), r.name, log}
-			hooks.Named[cmp.Or(r.envelope, r.name)] = s.hook(named{r})
+			hooks.Named[cmp.Or(r.envelope, r.name)] = s.hook(named{r, &ignored{log: log, name: r.name}})
 		} else if unsupported(name) {
 			log.Warn("a module registered a hook for an unsupported request; it will never run",
 				"name", name)
@@ -62,7 +62,7 @@ func Join(scripts map[string]Script, ops []grid.Op, log *slog.Logger) (call.Hook
 			var e edge = listed{}
 			if r := known[name]; r != nil { // check the view even if it has no hook
 				var err error
-				if e, err = newViewed(&op, v, r); err != nil {
+				if e, err = newViewed(&op, v, r, &ignored{log: log, name: v.name}); err != nil {
 					return call.Hooks{}, fmt.Errorf("mapping %s to %s: %w", op.Name, v.name, err)
 				}
 				s = r.inCamelCase(s)

@@ -215,7 +215,7 @@ func TestShapes(t *testing.T) {
 		{"AddFriends", `{"ids":[null]}`, ""},
 		{"ChannelJoin", `{"cid":"1","channel_leave":{}}`, ""},
 	} {
-		v, err := named{requests()[strings.ToLower(x[0])]}.show(nil, []byte(x[1]))
+		v, err := named{request: requests()[strings.ToLower(x[0])]}.show(nil, []byte(x[1]))
 		if got, _ := json.Marshal(v); (err == nil) != (x[2] != "") || err == nil && string(got) != x[2] {
 			t.Errorf("%s: %s, %v; want %s", x[1], got, err, x[2])
 		}
@@ -260,7 +260,7 @@ func FuzzRequest(f *testing.F) {
 		pick := hooks.Ops[grid.Kind(kind)]
 		if pick == nil {
 			for _, r := range requests() {
-				_, _ = named{r}.show(c, request)
+				_, _ = named{request: r}.show(c, request)
 			}
 			return
 		}

@@ -22,16 +22,23 @@ const textsAt, numbersAt = "string_properties", "numeric_properties"
 //
 // A hook can keep the fallback queries by setting keep_wider. Clients cannot set it, because
 // unknown fields are removed before the hook runs.
-func dropStages(shown, returned, made any) {
+func dropStages(shown, returned, made any, i *ignored) {
 	for _, envelope := range []string{"matchmaker_add", "party_matchmaker_add"} {
 		if as[tree](made)[envelope] == nil {
 			continue
 		}
 		of := func(v any) tree { return as[tree](fieldOf(as[tree](v), envelope)) }
-		if !as[bool](fieldOf(of(returned), "keep_wider")) {
-			maps.DeleteFunc(as[tree](of(made)[textsAt]), func(name string, query any) bool {
-				return alias.IsStage(name) && as[tree](of(shown)[textsAt])[name] == query
-			})
+		keep := fieldOf(of(returned), "keep_wider")
+		if as[bool](keep) {
+			continue
+		}
+		texts := as[tree](of(made)[textsAt])
+		before := len(texts)
+		maps.DeleteFunc(texts, func(name string, query any) bool {
+			return alias.IsStage(name) && as[tree](of(shown)[textsAt])[name] == query
+		})
+		if len(texts) < before && keep == nil {
+			i.noteStages()
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"reflect"
+	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
@@ -102,7 +103,10 @@ func (s *script) after(ctx context.Context, e edge, c *grid.Caller, request, rep
 }
 
 // named converts the JSON requests of Nakama's transports for hooks.
-type named struct{ *request }
+type named struct {
+	*request
+	ignored *ignored
+}
 
 func (n named) show(_ *grid.Caller, request []byte) (any, error) {
 	in := json.NewDecoder(bytes.NewReader(request))
@@ -119,7 +123,7 @@ func (n named) change(_ *grid.Caller, _ []byte, shown, returned any) ([]byte, er
 	if err != nil {
 		return nil, err
 	}
-	dropStages(shown, returned, t)
+	dropStages(shown, returned, t, n.ignored)
 	var b bytes.Buffer
 	out := json.NewEncoder(&b)
 	out.SetEscapeHTML(false) // escaping could push the request over the size limit
@@ -137,17 +141,18 @@ func (named) reply(_ *grid.Caller, _ []byte, _ any, reply []byte) (any, error) {
 type viewed struct {
 	request *request
 	*view
-	fields []field
+	fields  []field
+	ignored *ignored
 }
 
 // newViewed derives the conversion of an operation's requests from their struct.
-func newViewed(op *grid.Op, v *view, r *request) (viewed, error) {
+func newViewed(op *grid.Op, v *view, r *request, i *ignored) (viewed, error) {
 	t := op.Types.Request.Elem()
 	fields, err := fieldsOf(t, r.fields(), v.irregular)
 	if err == nil && len(fields) < reflect.New(t).Interface().(grid.Request).Fields() {
 		err = fmt.Errorf("%v encodes more elements than its codec tags describe", t)
 	}
-	return viewed{r, v, fields}, err
+	return viewed{r, v, fields, i}, err
 }
 
 // inside unwraps a realtime message from its envelope. Other requests are returned unchanged.
@@ -175,8 +180,30 @@ func (v viewed) change(c *grid.Caller, request []byte, shown, returned any) ([]b
 	if err != nil {
 		return nil, err
 	}
-	dropStages(shown, returned, t)
-	return changeFields(v.fields, c, request, v.inside(shown), v.inside(t))
+	dropStages(shown, returned, t, v.ignored)
+	was, now := v.inside(shown), v.inside(t)
+	changed, err := changeFields(v.fields, c, request, was, now)
+	if err == nil {
+		v.checkAdded(c, changed, was, now)
+	}
+	return changed, err
+}
+
+// checkAdded logs the fields that a hook has added, but that the changed request does not have.
+func (v viewed) checkAdded(c *grid.Caller, changed []byte, was, now tree) {
+	added := addedFields(v.request.fields(), was, now)
+	if len(added) == 0 {
+		return
+	}
+	served, err := v.show(c, changed)
+	if err != nil {
+		return // the operation refuses the request
+	}
+	for _, path := range addedFields(v.request.fields(), v.inside(served), now) {
+		if slices.Contains(added, path) {
+			v.ignored.noteField(path)
+		}
+	}
 }
 
 func (v viewed) reply(c *grid.Caller, request []byte, shown any, reply []byte) (any, error) {
