@@ -40,9 +40,6 @@ const (
 	// deposedAfter is how many seconds a backup continues without the leadership, whose lease can
 	// lapse briefly on a busy node.
 	deposedAfter = 3
-	// skewMax is how far in the future a backup may be dated. Later ones were taken with a wrong
-	// clock, and are ignored so that they neither delay nor displace new backups.
-	skewMax = time.Minute
 )
 
 var errDeposed = errors.New("this node no longer leads the cluster")
@@ -196,7 +193,8 @@ func (s *Scheduler) Refresh(ctx context.Context) (own []store.Entry, err error) 
 			s.o.Logger.Warn("backup_url has backups of another cluster, which are never pruned; "+
 				"if this node has lost its data, stop it and restore",
 				"backup", s.o.Store.Locate(e.Name))
-		case isOwn && e.Taken.Sub(s.now()) <= skewMax:
+		// A backup from a wrong clock must neither delay nor displace new backups.
+		case isOwn && e.Taken.Sub(s.now()) <= store.SkewMax:
 			own = append(own, e)
 			if !e.Unfinished {
 				last = max(last, e.Taken.UnixMicro())
@@ -254,7 +252,7 @@ func (s *Scheduler) lastCopies(ctx context.Context, own []store.Entry) ([]string
 func (s *Scheduler) predatesRestore(e store.Entry) bool {
 	restored := time.UnixMicro(s.o.Restored).Truncate(time.Second) // like the time in a name
 	// A date from a wrong clock would stop all pruning, and fill the store.
-	plausible := restored.Sub(s.now()) <= skewMax
+	plausible := restored.Sub(s.now()) <= store.SkewMax
 	return plausible && !e.Unfinished && e.Taken.Before(restored)
 }
 

@@ -36,6 +36,9 @@ import (
 const (
 	// StallTimeout is how long a call to a store may make no progress.
 	StallTimeout = 2 * time.Minute
+	// SkewMax is how far in the future a backup may be dated. Later ones were taken with a wrong
+	// clock.
+	SkewMax = time.Minute
 	// cleanupTimeout is how long a failed Save tries to remove its files. It is short because a
 	// stopping node waits for it.
 	cleanupTimeout = 2 * time.Second
@@ -299,6 +302,8 @@ func (f notifier) Write(b []byte) (int, error) {
 
 // Latest returns the newest finished backup. It fails if there are backups of several clusters,
 // because the newest may then be from a node that lost its disk and started again with no data.
+// It also fails if a backup is dated in the future, because either its date or this machine's clock
+// is wrong, and the dates then do not tell which is the newest.
 func (s *Store) Latest(ctx context.Context) (latest Entry, err error) {
 	entries, err := s.List(ctx)
 	if err != nil {
@@ -315,10 +320,31 @@ func (s *Store) Latest(ctx context.Context) (latest Entry, err error) {
 	case 0:
 		return latest, errors.New(s.DescribeEmpty(ctx))
 	case 1:
+		if err := s.checkDates(entries); err != nil {
+			return Entry{}, err
+		}
 		return latest, nil
 	}
 	return Entry{}, fmt.Errorf("%s has backups of %d clusters. A node becomes a new cluster when "+
 		"it is restored or starts with an empty data directory, so the newest backup may be "+
 		"empty. Name the one that you want. The latest of each cluster:\n  %s", s.Locate(""),
 		len(newest), strings.Join(slices.Sorted(maps.Values(newest)), "\n  "))
+}
+
+// checkDates fails if a finished backup is dated in the future. The entries are oldest first.
+func (s *Store) checkDates(entries []Entry) error {
+	now := time.UnixMicro(s.clock.Micros())
+	past := "none"
+	for _, e := range entries {
+		if e.Unfinished {
+			continue
+		}
+		if e.Taken.Sub(now) > SkewMax {
+			return fmt.Errorf("%s is dated in the future, so the newest backup is unknown. Check "+
+				"this machine's clock, or name the backup that you want. The latest with a past "+
+				"date: %s", s.Locate(e.Name), past)
+		}
+		past = s.Locate(e.Name)
+	}
+	return nil
 }

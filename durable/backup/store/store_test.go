@@ -231,3 +231,13 @@ func TestSlowBackupIsNotStalled(t *testing.T) {
 		}, expecting([]byte("aaaaa"))))
 	})
 }
+
+func TestAFutureBackupIsNotTheLatest(t *testing.T) {
+	s, ctx, data := open(t, t.TempDir()), t.Context(), []byte("a")
+	good, future := nameAt(1, 1), Name(time.Now().AddDate(1, 0, 0), grid.ID{1})
+	for _, name := range []string{good, future} {
+		program.Must(t, s.Save(ctx, name, writing(data), expecting(data)))
+	}
+	_, err := s.Latest(ctx)
+	wantError(t, err, s.Locate(future), s.Locate(good))
+}
