@@ -47,6 +47,33 @@ func TestProbation(t *testing.T) {
 	})
 }
 
+func TestProbationIsByPlayer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		defer time.Sleep(time.Minute) // let the sandbox's clock goroutine exit
+		w := luatest.New(t, map[string]string{"a.lua": `local nk = require("nakama")
+			nk.register_rpc(function(_, n) for i = 1, tonumber(n) do end end, "count")`},
+			func(o *script.Options) { o.Limits.Steps = 500_000 })
+		call := func(player byte, steps string, succeeds bool) {
+			t.Helper()
+			_, err := w.Runtime.Call(t.Context(), &grid.Caller{User: grid.ID{player}}, "count", steps, "")
+			if (err == nil) != succeeds {
+				t.Errorf("player %d counts to %s: %v", player, steps, err)
+			}
+		}
+		const innocent, long, endless = 9, "200000", "1000000000"
+		for player := byte(1); player <= 3; player++ {
+			call(player, endless, false)
+			call(player, long, false)
+			call(innocent, long, true)
+		}
+		call(4, endless, false)
+		call(innocent, long, false)
+		time.Sleep(time.Minute)
+		call(5, endless, false)
+		call(1, long, true)
+	})
+}
+
 func TestRPCWithTwoResults(t *testing.T) {
 	for results, want := range map[string]string{
 		`pcall(nk.json_encode, {a = 1})`: `{"a":1}`, `nil, "problem"`: "problem", `("a"):gsub("a", "b")`: "b",

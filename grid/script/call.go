@@ -15,24 +15,13 @@ import (
 	"github.com/thronggrid/throng/grid/script/nk"
 )
 
-// A function that exceeded its CPU or memory limit is likely to do so again, and the resulting
-// garbage collection slows the whole node. The function is therefore put on probation: for a minute
-// it runs with much lower limits. A call that exceeds those limits has its reply delayed, to slow
-// down retries. Load cannot cause probation; see the invariants of package limit.
-const (
-	probation      = time.Minute
-	probationSteps = 100_000
-	probationBytes = 1 << 20
-	probationPause = time.Second
-)
-
 // A handler holds the state of one registered function, shared by all its calls.
 type handler struct {
 	usage
-	function string // see grid.Source
-	language *language
-	budget   *budget.Budget // limits concurrent calls
-	until    atomic.Int64   // the function has reduced limits until this value of Engine.nanos
+	function  string // see grid.Source
+	language  *language
+	budget    *budget.Budget // limits concurrent calls
+	probation probation
 }
 
 // An invocation is a Call in progress.
@@ -90,15 +79,15 @@ func (c *invocation) run(ctx context.Context, vm VM, results int, args ...any) (
 	}
 	e, module, limits := c.runtime.Engine, vm.Module(), c.Limits
 	began := e.nanos()
-	watched := began < c.handler.until.Load() && !callback.IsJob(c.Key)
+	var player grid.ID
+	if by := c.Origin().Caller; by != nil && !by.Server {
+		player = by.User
+	}
+	watched := c.handler.probation.covers(player, began) && !callback.IsJob(c.Key)
 	if watched {
 		c.Limits.Slow = true
 		c.Limits.Steps = min(limits.Steps, probationSteps)
 		c.Limits.Bytes = min(limits.Bytes, probationBytes)
-	}
-	var player grid.ID
-	if by := c.Origin().Caller; by != nil && !by.Server {
-		player = by.User
 	}
 	module.BeginCall(c.handler.function, player)
 	c.Usage = limit.Usage{}
@@ -128,7 +117,7 @@ func (c *invocation) run(ctx context.Context, vm VM, results int, args ...any) (
 		failure.Message = "the script exceeded its limits a short while ago, and has " +
 			"reduced limits for up to a minute: " + failure.Message
 	case failure.OverBudget:
-		c.handler.until.Store(e.nanos() + int64(probation))
+		c.handler.probation.begin(player, e.nanos())
 	case errors.Is(err, limit.ErrBusy) && limits.Retryable && budget.Unchanged(ctx):
 		failure.refusal = fault.Of(c.place.Refuse())
 	default:
