@@ -27,13 +27,18 @@ type BackendJWTOptions struct {
 
 	Algorithms []string // allowed algorithms; default: all that suit the key
 	Issuer     string   // if set, the iss claim must match
-	Audience   string   // if set, the aud claim must match
+	Audience   string   // must be in the aud claim; if empty, a token must have no audience
 	Now        func() time.Time
 }
 
 // BackendJWT verifies the JWTs that a game's backend signs for its players.
 type BackendJWT struct {
-	tokens atomic.Pointer[verifier]
+	tokens atomic.Pointer[backendVerifier]
+}
+
+type backendVerifier struct {
+	*verifier
+	hasAudience bool
 }
 
 // Replace switches to the keys and options of another BackendJWT.
@@ -90,8 +95,9 @@ func NewBackendJWT(o BackendJWTOptions) (*BackendJWT, error) {
 	}
 	all := func(string) any { return keys } // try every key, ignoring the token's key id
 	s := new(BackendJWT)
-	s.tokens.Store(newVerifier("JWT", "ask the backend for a new one",
-		all, o.Now, slices.Clone(taken), more...))
+	v := newVerifier("JWT", "ask the backend for a new one",
+		all, o.Now, slices.Clone(taken), more...)
+	s.tokens.Store(&backendVerifier{verifier: v, hasAudience: o.Audience != ""})
 	return s, nil
 }
 
@@ -102,9 +108,15 @@ func (s *BackendJWT) Verify(token string) (i account.Identity, err error) {
 		return i, fault.New(fault.Unauthenticated,
 			"this server does not accept backend JWTs: start it with --jwt-key-file")
 	}
-	c, err := s.tokens.Load().verify(token)
+	v := s.tokens.Load()
+	c, err := v.verify(token)
 	if c == nil {
 		return i, err
+	}
+	// The same key may sign tokens for other services. See RFC 7519, section 4.1.3.
+	if len(c.Audience) > 0 && !v.hasAudience {
+		return i, refused("the JWT is for the audience (aud) %.64q: if that is this game, set "+
+			"the server's jwt_audience to it", c.Audience[0])
 	}
 	// encoding/json replaces invalid Unicode with U+FFFD. Reject that character, or two different
 	// subjects could map to the same user.

@@ -169,6 +169,7 @@ func TestStudioClaims(t *testing.T) {
 		{"no audience", jwt.MapClaims{"iss": "studio"}, strict, "missing a claim"},
 		{"another issuer", jwt.MapClaims{"iss": "Studio", "aud": "game"}, strict, "another issuer"},
 		{"another audience", jwt.MapClaims{"iss": "studio", "aud": "games"}, strict, "another audience"},
+		{"an audience, but the server has none", jwt.MapClaims{"aud": "shop"}, nil, "jwt_audience"},
 		{"aud of numbers", jwt.MapClaims{"aud": []int{1}}, nil, "the claim aud"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {

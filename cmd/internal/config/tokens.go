@@ -85,7 +85,7 @@ func (t *Tokens) keys() []Key {
 		value: &text{at: &t.JWTIssuer},
 	}, {
 		Name:  "jwt_audience",
-		Doc:   "`value` that a JWT's aud claim must contain",
+		Doc:   "`value` that a JWT's aud claim must contain; without it, a JWT must have no aud",
 		value: &text{at: &t.JWTAudience},
 	}}
 }
