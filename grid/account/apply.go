@@ -87,6 +87,8 @@ var commands = grid.Handlers[*Accounts]{
 	KindEndLogins:      changing((*Accounts).logout),
 	KindSetBanned:      changing((*Accounts).setBanned),
 	kindSanction:       grid.Action((*Accounts).sanction),
+	kindExtendBan:      extending(KindSetBanned),
+	kindExtendMute:     extending(kindSetMuted),
 	KindSetShadowed:    changing((*Accounts).setShadowed),
 	KindRemove:         changing((*Accounts).delete),
 	KindSpend:          grid.Action((*Accounts).spend),

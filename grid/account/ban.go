@@ -32,13 +32,11 @@ func (k handlers) ban(ctx context.Context, c *grid.Caller, r *BanRequest) (done 
 	if err := grid.CheckText("reason", r.Reason); err != nil {
 		return done, err
 	}
-	ban := body{user: user, flag: true, text: r.Reason, until: r.Until}
-	if r.Until != 0 && !r.Shorten {
-		if err := k.checkLonger(ctx, KindSetBanned, ban); err != nil {
-			return done, err
-		}
+	kind := KindSetBanned
+	if r.Until != 0 && !r.Shorten && k.services.AtLevel(extendLevel) {
+		kind = kindExtendBan
 	}
-	return done, k.change(ctx, KindSetBanned, &ban)
+	return done, k.change(ctx, kind, &body{user: user, flag: true, text: r.Reason, until: r.Until})
 }
 
 // setBanned applies a KindSetBanned command.

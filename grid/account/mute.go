@@ -35,13 +35,11 @@ func (r *MuteRequest) validate() error {
 }
 
 func (k handlers) mute(ctx context.Context, _ *grid.Caller, r *MuteRequest) (done Done, _ error) {
-	mute := body{user: r.User, text: r.Reason, until: r.Seconds}
-	if r.Seconds > 0 && !r.Shorten {
-		if err := k.checkLonger(ctx, kindSetMuted, mute); err != nil {
-			return done, err
-		}
+	kind := kindSetMuted
+	if r.Seconds > 0 && !r.Shorten && k.services.AtLevel(extendLevel) {
+		kind = kindExtendMute
 	}
-	err := k.change(ctx, kindSetMuted, &mute)
+	err := k.change(ctx, kind, &body{user: r.User, text: r.Reason, until: r.Seconds})
 	if err == nil {
 		k.awaitGateways(ctx, r.User)
 	}

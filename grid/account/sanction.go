@@ -15,6 +15,11 @@ const (
 	kindSanction grid.Kind = 0x05b0
 	// sanctionLevel introduced kindSanction.
 	sanctionLevel = 5
+	// A backend's commands. Unlike kindSanction, they recognise a retry by its request id.
+	kindExtendBan  grid.Kind = 0x05b1
+	kindExtendMute grid.Kind = 0x05b2
+	// extendLevel introduced kindExtendBan and kindExtendMute.
+	extendLevel = 8
 	// sanctionMemory is how long a slot recognises a repeated sanction.
 	sanctionMemory = 30 * 24 * time.Hour
 )
@@ -99,15 +104,16 @@ func (n *Sanction) Await(ctx context.Context, s *grid.Services) {
 	handlers{Client: &Client{Calls: s.Calls}, services: *s}.awaitGateways(ctx, n.User)
 }
 
-// checkLonger returns ErrLonger if a backend's ban or mute would replace a longer one. A backend
-// does not send kindSanction, which ignores request ids, and so would apply a retry again.
-func (k handlers) checkLonger(ctx context.Context, kind grid.Kind, b body) error {
-	x, err := k.Get(ctx, b.user)
-	if err != nil {
-		return err
-	}
-	r := sanctionCommand{kind: uint16(kind), body: b}
-	return r.check(x, k.services.Clock.Micros())
+// extending returns the handler of a command that acts like another kind, but refuses to replace a
+// longer ban or mute.
+func extending(kind grid.Kind) grid.Handler[*Accounts] {
+	return changing(func(a *Accounts, t *grid.Turn, x *Account, b body) error {
+		r := sanctionCommand{kind: uint16(kind), body: b}
+		if err := r.check(x, t.Stamp); err != nil {
+			return err
+		}
+		return sanctions[kind](a, t, x, b)
+	})
 }
 
 func (r *sanctionCommand) check(x *Account, now int64) error {
