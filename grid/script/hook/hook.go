@@ -45,7 +45,8 @@ func Join(scripts map[string]Script, ops []grid.Op, log *slog.Logger) (call.Hook
 	for _, name := range slices.Sorted(maps.Keys(scripts)) {
 		if r := known[name]; r != nil {
 			s := &script{r.inCamelCase(scripts[name]), r.name, log}
-			hooks.Named[cmp.Or(r.envelope, r.name)] = s.hook(named{r, &ignored{log: log, name: r.name}})
+			e := named{r, &ignored{log: log, name: r.name}}
+			hooks.Named[cmp.Or(r.envelope, r.name)] = s.hook(e)
 		} else if unsupported(name) {
 			log.Warn("a module registered a hook for an unsupported request; it will never run",
 				"name", name)
