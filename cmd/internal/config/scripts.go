@@ -23,6 +23,7 @@ type Scripts struct {
 	Env                 []string // KEY=value
 	NodeName            string   // empty selects the host name
 	ErrorTraces         bool
+	RemoveGoModule      bool
 	SQLURL              string // the database of the game's own tables; may be empty
 	SQLTimeout          time.Duration
 	SQLConnections      int
@@ -92,6 +93,10 @@ func (s *Scripts) keys() []Key {
 		Doc: "whether the client of a failed module also gets the stack trace, which reveals " +
 			"file and function names",
 		value: &yesNo{at: &s.ErrorTraces},
+	}, {
+		Name:  "remove_go_module",
+		Doc:   "whether a node that last ran with a Go module may start without one",
+		value: &yesNo{at: &s.RemoveGoModule},
 	}}
 }
 

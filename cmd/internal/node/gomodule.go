@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -66,22 +67,64 @@ func (n *Node) builds(ctx context.Context) (map[uint32]deploy.Build, []uint32) {
 	return gather[deploy.Build](ctx, n, topicBuild, nil)
 }
 
-// checkGoModule stops a node without a Go module from serving in a cluster that has one. While only
-// some nodes have it, the module is being added or removed, and either kind of node may start.
+// goModuleSetting is "1" in the data directory if the node last served with a Go module.
+const goModuleSetting = "go-module"
+
+var (
+	errGoModuleMissing = errors.New("this node last ran with a Go module and this program has " +
+		"none, so it would skip the game's hooks: start the binary from 'throng build', or set " +
+		"remove_go_module to run without the module from now on")
+	// If the key could stay set, it would let the next wrong binary start too.
+	errGoModuleRemoved = errors.New(
+		"remove_go_module is set, but this program has a Go module: unset the key")
+)
+
+// checkGoModule stops a node from serving without the game's Go module. While only some nodes have
+// it, the module is being added or removed, and either kind of node may start.
 func (n *Node) checkGoModule(ctx context.Context) error {
-	if n.goModule != nil || !n.clustered {
+	remove := n.config.Scripts.RemoveGoModule
+	if n.goModule != nil {
+		if remove {
+			return errGoModuleRemoved
+		}
 		return nil
 	}
-	others, _ := n.builds(ctx) // this node is not ready, so it does not report
-	for _, b := range others {
-		if b.ID == "" {
-			return nil
+	if n.clustered {
+		others, _ := n.builds(ctx) // this node is not ready, so it does not report
+		for _, b := range others {
+			if b.ID == "" {
+				return nil
+			}
+		}
+		if len(others) > 0 {
+			return cluster.ErrNoGoModule
 		}
 	}
-	if len(others) > 0 {
-		return cluster.ErrNoGoModule
+	// No other node serves, so only the data directory knows of the module.
+	had, err := n.hadGoModule()
+	if had && !remove {
+		return errGoModuleMissing
 	}
-	return nil
+	return err
+}
+
+func (n *Node) hadGoModule() (bool, error) {
+	stored, err := n.core.Shards.Setting(goModuleSetting)
+	return string(stored) == "1", err
+}
+
+// noteGoModule records whether the node serves with a Go module, for its next start.
+func (n *Node) noteGoModule() error {
+	has := n.goModule != nil
+	had, err := n.hadGoModule()
+	if err != nil || had == has {
+		return err
+	}
+	value := "0"
+	if has {
+		value = "1"
+	}
+	return n.core.Shards.PutSetting(goModuleSetting, []byte(value))
 }
 
 // describeBuilds adds the nodes' builds to m, with a warning for each node that differs.

@@ -186,6 +186,9 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.serveClients(ctx, &services); err != nil {
 		return fmt.Errorf("serve clients: %w", err)
 	}
+	if err := n.noteGoModule(); err != nil {
+		return err
+	}
 	n.services = services
 	n.startBackground(services)
 	n.publishSecrets(n.config)
