@@ -39,6 +39,35 @@ until the policy is three seconds old.
 {{- end }}
 {{- end }}
 
+{{/* The checksum of a ConfigMap's files. */}}
+{{- define "throng.filesChecksum" -}}
+{{- list (.data | default dict) (.binaryData | default dict) | toJson | sha256sum }}
+{{- end }}
+
+{{/* Identifies the modules that the job deploys: the ConfigMap's files, or a path in an image. */}}
+{{- define "throng.modulesChecksum" -}}
+{{- $source := list .Values.image .Values.modules.path }}
+{{- with .Values.modules.configMap }}
+{{- $source = include "throng.filesChecksum" (lookup "v1" "ConfigMap" $.Release.Namespace .) }}
+{{- end }}
+{{- list $source .Values.config.script_entrypoint | toJson | sha256sum }}
+{{- end }}
+
+{{/*
+Not empty if the last job has deployed the same modules. Helm keeps that job until the next one runs.
+*/}}
+{{- define "throng.modulesDeployed" -}}
+{{- $job := lookup "batch/v1" "Job" .Release.Namespace (printf "%s-modules" .Release.Name) }}
+{{- $same := eq (dig "metadata" "annotations" "checksum/modules" "" $job) (include "throng.modulesChecksum" .) }}
+{{- with .Values.modules.configMap }}
+{{- /* An upgrade that ended before its job may have restarted a pod, which deployed other files. */}}
+{{- $files := lookup "v1" "ConfigMap" $.Release.Namespace . }}
+{{- $copy := lookup "v1" "ConfigMap" $.Release.Namespace (printf "%s-modules-copy" $.Release.Name) }}
+{{- $same = and $same (eq (include "throng.filesChecksum" $files) (include "throng.filesChecksum" $copy)) }}
+{{- end }}
+{{- if and $same (dig "status" "succeeded" 0 $job) }}true{{ end }}
+{{- end }}
+
 {{/* The size in the claim template, which Kubernetes does not allow to change. */}}
 {{- define "throng.claimSize" -}}
 {{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}

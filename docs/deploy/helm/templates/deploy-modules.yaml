@@ -6,8 +6,14 @@ kind: Job
 metadata:
   name: {{ $.Release.Name }}-modules
   annotations:
+    {{- if include "throng.modulesDeployed" $ }}
+    # This upgrade brings no new modules, so it must not undo a deploy that was made in another way.
+    helm.sh/hook: post-install,post-rollback
+    {{- else }}
     helm.sh/hook: post-install,post-upgrade,post-rollback
+    {{- end }}
     helm.sh/hook-delete-policy: before-hook-creation
+    checksum/modules: {{ include "throng.modulesChecksum" $ | quote }}
 spec:
   backoffLimit: 4
   template:
