@@ -207,3 +207,29 @@ func TestGodotSpawner(t *testing.T) {
 	m.start("leave", "match")
 	m.until("", "spawned")
 }
+
+const godotSecondLogins = `var first := ada.session_id
+var wrong := ThrongIdentity.email("nobody@example.com", "wrong password")
+wrong.create = false
+for identity: ThrongIdentity in [wrong, ThrongIdentity.tokens("invalid", "")]:
+	var failed := await ada.login(identity)
+	print(failed.error != null, " ", ada.session_id == first, " ", not (await ada.load_object("a", "b")).error)
+ada.session_file = "user://session"
+for id: String in ["another-player", "another-player"]:
+	var earlier := ada.session_id
+	var result := await ada.login(ThrongIdentity.custom(id))
+	print(not result.error, " ", ada.session_id != earlier, " ", not (await ada.load_object("a", "b")).error)
+while ada._sessions.any(func(other: RefCounted) -> bool: return other != ada._session and other.get("client")):
+	await get_tree().process_frame
+print(FileAccess.get_file_as_string(ada.session_file).contains(ada.session_id))
+ada.logout.call_deferred()
+print((await ada.login(ThrongIdentity.custom("third-player"))).error.code == ThrongError.Code.CANCELLED)
+while ada.state != ThrongClient.State.CLOSED:
+	await ada.state_changed
+for i in 3: # lets the logout's coroutines return, which Godot would report as leaks
+	await get_tree().process_frame`
+
+func TestGodotKeepsItsSessionUntilALoginSucceeds(t *testing.T) {
+	runGodotGuide(t, map[string]string{"gdscript client": godotSecondLogins,
+		"text godot": strings.Repeat("true true true\n", 4) + "true\ntrue\n"})
+}

@@ -114,6 +114,7 @@ var purchases := ThrongPurchases.new(_post)
 
 var _sender := ThrongApi.Sender.new()
 var _session: _Session
+var _next_session: _Session # logs in, and then replaces _session
 var _sessions: Array[_Session] = [] # also the earlier ones that still finish their writes
 var _own_status: ThrongStream
 var _is_ticking := false
@@ -157,22 +158,25 @@ func restore_login() -> ThrongResult:
 	return await login_token(kept[0], kept[1])
 
 
-## Logs a player in. It first ends an earlier session, and then tries the addresses in random order.
-## From then on, the client reconnects by itself until [method logout].
+## Logs a player in, trying the addresses in random order. From then on, the client reconnects by
+## itself until [method logout]. An earlier session goes on until the login has succeeded.
 func login(identity: ThrongIdentity, cancel: ThrongCancel = null) -> ThrongResult:
 	var options := _read_options()
 	var problem := _check(identity, options)
 	if problem:
 		return ThrongResult._of(ThrongError._invalid(problem))
-	_end_session()
+	_cancel_next_session()
 	var session := _Session.new(self, identity, options)
-	_session = session
 	_sessions = _sessions.filter(func(other: _Session) -> bool: return other.client != null)
 	_sessions.append(session)
-	_sender.requests = session.connection.requests
-	session.connection.login.renewed.connect(_on_tokens_renewed)
-	session.connection.run()
-	_set_state(session, State.CLOSED, null) # last, because a listener may log in again
+	if state != State.CLOSED and not _session.closing:
+		_next_session = session # see _on_logged_in
+		session.saved.resumes = false # the file describes the session that is still running
+		session.connection.run()
+	else:
+		_switch_to(session)
+		session.connection.run()
+		_set_state(session, State.CLOSED, null) # last, because a listener may log in again
 	while not session.opened.is_open:
 		if cancel and cancel.reason:
 			session.connection.close(cancel.reason)
@@ -186,6 +190,7 @@ func login(identity: ThrongIdentity, cancel: ThrongCancel = null) -> ThrongResul
 func logout() -> void:
 	if keeps_login:
 		_Vault.write("tokens", "")
+	_cancel_next_session()
 	await _end_session()
 
 
@@ -504,6 +509,38 @@ func _check(identity: ThrongIdentity, options: _Options) -> String:
 		if not url.search(address):
 			return '"%s" is not a server\'s address, such as "ws://127.0.0.1:7400"' % address
 	return "" if options.addresses else "the setting throng/addresses is empty"
+
+
+func _switch_to(session: _Session) -> void:
+	_end_session()
+	_session = session
+	_sender.requests = session.connection.requests
+	session.connection.login.renewed.connect(_on_tokens_renewed)
+
+
+# Ends the earlier session, now that the server has accepted its successor.
+func _on_logged_in(session: _Session) -> void:
+	if session != _next_session:
+		return
+	_next_session = null
+	_session.saved = _Session.SavedSession.new("") # the file belongs to the new session
+	_switch_to(session)
+	_set_state(session, State.CLOSED, null)
+	if token:
+		tokens_changed.emit()
+
+
+func _cancel_next_session() -> void:
+	if _next_session:
+		var text := "another login or a logout has replaced this login"
+		_next_session.connection.close(ThrongError.new(ThrongError.Code.CANCELLED, text))
+
+
+func _on_session_ended(session: _Session, reason: ThrongError) -> void:
+	if session == _next_session:
+		_next_session = null
+	# If the server allows a player only one session, the new login itself may have ended this one.
+	_set_state(session, State.CLOSED, null if _next_session else reason)
 
 
 func _end_session() -> void:

@@ -8,6 +8,7 @@ var session := ""
 var streams := PackedStringArray()
 var leaving := PackedStringArray()
 var tickets := PackedStringArray()
+var resumes := true # whether to continue the session in the file
 
 var _path: String
 var _player := ""
@@ -30,7 +31,7 @@ func read(credential: String) -> PackedByteArray:
 	var claims := Ids.claims_of(credential)
 	_player = str(claims.get("uid", claims.get("sub", credential))).sha256_text().left(8)
 	var file := FileAccess.open(_path, FileAccess.READ)
-	if file and file.get_line() == _player:
+	if resumes and file and file.get_line() == _player:
 		session = file.get_line()
 		_resume = file.get_line().hex_decode()
 		streams = _read_list(file)

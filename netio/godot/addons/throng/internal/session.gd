@@ -34,9 +34,9 @@ var opened := Latch.new() # the result of the login
 var epoch := 0 # counts the connections
 var set_back_at := 0 # the time of the server's last rollback
 var maintenance: ThrongMaintenance
+var saved: SavedSession
 var closing := false # the game has begun to log out
 
-var _saved: SavedSession
 var _notifications: Mailbox
 var _matches: Mailbox
 var _refusal := ""
@@ -45,10 +45,10 @@ var _hold_until := 0.0
 
 func _init(owner: ThrongClient, identity: ThrongIdentity, options: Options) -> void:
 	client = owner
-	_saved = SavedSession.new(options.session_file)
+	saved = SavedSession.new(options.session_file)
 	_notifications = Mailbox.new(client.notification_received)
 	_matches = Mailbox.new(client.matched)
-	connection = Connection.new(identity, options, _saved)
+	connection = Connection.new(identity, options, saved)
 	api = ThrongApi.Operations.new(Sender.new(connection.requests))
 	internal = ThrongApi.Operations.new(Sender.new(connection.requests, true))
 	departures = Departures.new(api, streams)
@@ -106,7 +106,7 @@ func report(error: ThrongError) -> void:
 
 
 func save() -> void:
-	if not _saved.is_enabled() or not connection.welcome or not client:
+	if not saved.is_enabled() or not connection.welcome or not client:
 		return
 	var joined := PackedStringArray()
 	for name: String in streams.keys() + departures.unclaimed.keys():
@@ -119,7 +119,7 @@ func save() -> void:
 		if is_asking and name not in departures.unclaimed:
 			leaving.append(name)
 	var tickets := PackedStringArray(matchmaker.searches.keys())
-	_saved.write(id(), connection.welcome.resume, [joined, leaving, tickets])
+	saved.write(id(), connection.welcome.resume, [joined, leaving, tickets])
 
 
 # Waits briefly for unanswered writes, and ends the session.
@@ -143,10 +143,10 @@ func close() -> void:
 # Closes at once, because the game quits. The session ends, unless the next run may continue it.
 func abandon() -> void:
 	closing = true
-	if connection.is_online and not _saved.is_enabled():
+	if connection.is_online and not saved.is_enabled():
 		# The body is an empty request id. Nothing waits, or Godot would report it as a leak.
 		connection.link.send(Frames.frame(Frames.SESSION_END, 0, 0, [0x92, 0, 0]))
-	_saved = SavedSession.new("")
+	saved = SavedSession.new("")
 	connection.close(ThrongError.new(ThrongError.Code.CANCELLED, "the client was freed"))
 	connection.unwind()
 	_keep_alive.call_deferred(self)
@@ -177,13 +177,16 @@ func _activity() -> Link.Activity:
 
 
 func _on_connected(welcome: Frames.Welcome) -> void:
+	client._on_logged_in(self)
+	if not client:
+		return # a listener has logged out
 	epoch += 1
 	var rolled_back := epoch > 1 and welcome.set_back_at not in [0, set_back_at]
 	if welcome.set_back_at:
 		set_back_at = welcome.set_back_at
 	if epoch == 1:
-		departures.restore(_saved, welcome)
-		for ticket in _saved.tickets:
+		departures.restore(saved, welcome)
+		for ticket in saved.tickets:
 			matchmaker.remove(ticket)
 	else:
 		_resume(welcome, rolled_back)
@@ -225,12 +228,12 @@ func _on_ended(reason: ThrongError) -> void:
 	var owner := client
 	client = null
 	if connection.welcome:
-		_saved.erase() # a login that has failed leaves the earlier session for the next attempt
+		saved.erase() # a login that has failed leaves the earlier session for the next attempt
 	for stream: ThrongStream in streams.values():
 		stream._end(reason, closing)
 	matchmaker.check()
 	opened.open(reason)
-	owner._set_state(self, ThrongClient.State.CLOSED, null if closing else reason)
+	owner._on_session_ended(self, null if closing else reason)
 
 
 func _on_pushed(kind: int, r: Reader) -> void:
