@@ -219,15 +219,14 @@ for id: String in ["another-player", "another-player"]:
 	var earlier := ada.session_id
 	var result := await ada.login(ThrongIdentity.custom(id))
 	print(not result.error, " ", ada.session_id != earlier, " ", not (await ada.load_object("a", "b")).error)
-while ada._sessions.any(func(other: RefCounted) -> bool: return other != ada._session and other.get("client")):
-	await get_tree().process_frame
+	while ada._sessions.any(func(other: RefCounted) -> bool: return other != ada._session and other.get("client")):
+		await get_tree().process_frame
+	await get_tree().process_frame # the earlier session's close() returns, or Godot would report a leak
 print(FileAccess.get_file_as_string(ada.session_file).contains(ada.session_id))
 ada.logout.call_deferred()
 print((await ada.login(ThrongIdentity.custom("third-player"))).error.code == ThrongError.Code.CANCELLED)
-while ada.state != ThrongClient.State.CLOSED:
-	await ada.state_changed
-for i in 3: # lets the logout's coroutines return, which Godot would report as leaks
-	await get_tree().process_frame`
+await ada.logout()
+await get_tree().process_frame`
 
 func TestGodotKeepsItsSessionUntilALoginSucceeds(t *testing.T) {
 	runGodotGuide(t, map[string]string{"gdscript client": godotSecondLogins,
