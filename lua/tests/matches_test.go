@@ -74,6 +74,8 @@ func TestMatchesAndMatchmaker(t *testing.T) {
 		{`t.play("room", cy, {new_code = true, cod = "x"})`, `"cod" is unknown`},
 		{`t.play("room", cy, {code = ""})`, "code is empty"},
 		{`nk.match_play("room", {cy}, "")`, "code is empty"},
+		{`nk.account_mute(cy, 600) nk.account_mute(cy, 60)`, "shorten"},
+		{`nk.account_mute(cy, 600) nk.account_mute(cy, 60, "", true) nk.account_mute(cy, 0)`},
 		{`nk.account_mute(cy)`, "seconds: this field is required"},
 
 		{`t.respond("http://a.invalid/", 201, "hi")
