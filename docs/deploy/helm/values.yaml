@@ -30,7 +30,7 @@ config: {}
 #   none:   nothing.
 upgradeGuard: policy
 
-# Server code, which every installation, upgrade and rollback deploys. Set at most one of these.
+# Server code, which an installation, a rollback, or an upgrade that changes it deploys. Set at most one of these.
 modules:
   # A ConfigMap with the files.
   configMap: ""
