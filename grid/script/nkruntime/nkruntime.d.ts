@@ -513,7 +513,7 @@ declare namespace nkruntime {
     /** Corrects a tournament's texts, or moves its end. */
     tournamentEdit(board?: string | null, title?: string | null, description?: string | null, end?: number | null): void;
     /** Stops a player's chat for a while, or lifts a mute. */
-    accountMute(user?: string | null, seconds?: number | null, reason?: string | null): void;
+    accountMute(user?: string | null, seconds?: number | null, reason?: string | null, shorten?: boolean | null): void;
     /** Moves a login from one account to another. */
     accountMoveLogin(user?: string | null, identity?: { provider?: string; id?: string }): { from: string };
     /** Reports a player or a chat message. */

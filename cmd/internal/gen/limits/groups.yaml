@@ -571,6 +571,7 @@ groups:
       - {limit: shard/peer.SilenceMax, bounds: "how long a peer may stay silent", hit: its connection is closed}
       - {limit: grid/core/clock.OffsetMax, bounds: "the difference between a node's clock and the majority's", hit: the node leads nothing and refuses clients}
       - {limit: grid/core/clock.LeadMax, bounds: "how far a cluster's clocks can be set back", hit: the nodes restart one at a time}
+      - {limit: durable/backup/store.SkewMax, bounds: "how far in the future a backup is dated", hit: a restore needs the name of its backup}
       - {limit: shard/peer/mesh.AddressBytesMax, bounds: "the address that a node advertises", hit: the server does not start}
       - {limit: shard/peer/mesh.SecretBytesMin, bounds: "the cluster secret", hit: the server does not start}
 
