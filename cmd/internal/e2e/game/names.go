@@ -2,7 +2,7 @@ package game
 
 // currentNames has the names that some fields of older releases' replies have now.
 var currentNames = map[string]string{
-	"most": "max_members", "places": "memberships", "stamp": "score_time",
+	"most": "max_members", "note": "group_event", "places": "memberships", "stamp": "score_time",
 }
 
 // RenameFields gives the fields of an older release's reply their current names.
