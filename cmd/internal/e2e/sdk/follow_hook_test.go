@@ -8,7 +8,6 @@ import (
 
 // TestFollowWithAHook follows a status in a game whose hook makes the server refuse presence.follow.
 func TestFollowWithAHook(t *testing.T) {
-	t.Parallel()
 	dir := t.TempDir()
 	writeFile(t, dir, "main.lua", `require("nakama").register_rt_before(function(_, m) return m end, "StatusFollow")`)
 	s := &server{addr: program.Serve(t, t.TempDir(), "--script-dir", dir, "--log-level", "error")}
