@@ -95,7 +95,7 @@ func TestExportNativePlayers(t *testing.T) {
 		c, to := gameClient{t: t, node: n}, importtest.NewEmpty(t)
 		p, club := signUp(c, 3), playerID(9)
 		one := c.as(1)
-		backendCall(c, group.Create, &group.CreateRequest{ID: club, User: p[0], Name: "Club", Most: 20_000})
+		backendCall(c, group.Create, &group.CreateRequest{ID: club, User: p[0], Name: "Club", Most: 10_000})
 		one.want(200, fmt.Sprintf("POST /v2/group/%v/add?user_ids=%v&user_ids=%v", club, p[1], p[2]), "")
 		one.want(200, fmt.Sprintf("POST /v2/group/%v/promote?user_ids=%v", club, p[1]), "")
 		one.want(200, "POST /v2/friend?usernames=p2", "")
@@ -117,7 +117,7 @@ func TestExportNativePlayers(t *testing.T) {
 			backendCall(c, purchase.Record, &purchase.RecordRequest{Purchases: []purchase.Purchase{x}})
 		}
 		r := export(t, importtest.ExportOptions(to, n))
-		expectRows(t, to, `select length(description || avatar_url), edge_count, max_count from groups`, "(0,3,20000)")
+		expectRows(t, to, `select length(description || avatar_url), edge_count, max_count from groups`, "(0,3,10000)")
 		to.Exec(`update group_edge set state = 1`) // Nakama keeps a member's position when it changes the state
 		expectRows(t, to, `select transaction_id, product_id from purchase`, "(bundle#b,b) (bundle,a)")
 		expectRows(t, to, `select jsonb_typeof(raw_response), raw_notification #>> '{}' from subscription`,

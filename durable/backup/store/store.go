@@ -302,8 +302,8 @@ func (f notifier) Write(b []byte) (int, error) {
 
 // Latest returns the newest finished backup. It fails if there are backups of several clusters,
 // because the newest may then be from a node that lost its disk and started again with no data.
-// It also fails if a backup is dated in the future, because either its date or this machine's clock
-// is wrong, and the dates then do not tell which is the newest.
+// It also fails if only some backups are dated in the future, because a clock was then wrong, and
+// the dates do not tell which is the newest.
 func (s *Store) Latest(ctx context.Context) (latest Entry, err error) {
 	entries, err := s.List(ctx)
 	if err != nil {
@@ -331,20 +331,22 @@ func (s *Store) Latest(ctx context.Context) (latest Entry, err error) {
 		len(newest), strings.Join(slices.Sorted(maps.Values(newest)), "\n  "))
 }
 
-// checkDates fails if a finished backup is dated in the future. The entries are oldest first.
+// checkDates fails if some finished backups are dated in the future, and others in the past. The
+// entries are oldest first. If all are in the future, no clock that took one has been set back yet.
 func (s *Store) checkDates(entries []Entry) error {
 	now := time.UnixMicro(s.clock.Micros())
-	past := "none"
+	past := ""
 	for _, e := range entries {
 		if e.Unfinished {
 			continue
 		}
-		if e.Taken.Sub(now) > SkewMax {
+		if e.Taken.Sub(now) <= SkewMax {
+			past = s.Locate(e.Name)
+		} else if past != "" {
 			return fmt.Errorf("%s is dated in the future, so the newest backup is unknown. Check "+
 				"this machine's clock, or name the backup that you want. The latest with a past "+
 				"date: %s", s.Locate(e.Name), past)
 		}
-		past = s.Locate(e.Name)
 	}
 	return nil
 }
