@@ -89,31 +89,46 @@ func newClose() *cobra.Command {
 func closeGame(
 	cmd *cobra.Command, t *adminclient.Client, q *game.CloseRequest,
 ) (game.Maintenance, error) {
-	if !q.Starts.IsZero() {
-		return change(cmd, t, game.CloseGame, q, "")
-	}
 	old, err := adminclient.Send(cmd.Context(), t, game.GetMaintenance, &route.Empty{})
-	if err != nil {
+	switch {
+	case err != nil:
 		return old, err
+	case !q.Starts.IsZero():
+		return change(cmd, t, game.CloseGame, spellOut(*q, old), "")
+	case !isPlanned(old):
+		q.Now = false // without a plan, the game closes now anyway
+		return change(cmd, t, game.CloseGame, spellOut(*q, old), "closing")
+	case q.Now:
+		return replacePlan(cmd, t, q, old)
+	case *q == game.CloseRequest{}:
+		return old, exit.Usagef("a closure is planned for %s: to close the game now, give --now",
+			old.Starts.Format(time.RFC3339))
 	}
-	if !isPlanned(old) {
-		return change(cmd, t, game.CloseGame, q, "closing")
+	q.Starts = old.Starts
+	edited, err := change(cmd, t, game.CloseGame, spellOut(*q, old), "")
+	if err == nil {
+		fmt.Fprintln(cmd.ErrOrStderr(),
+			"edited the planned closure; players can play until then, unless you give --now")
 	}
-	if !q.Now {
-		edited, err := change(cmd, t, game.CloseGame, q, "")
-		if err == nil {
-			fmt.Fprintln(cmd.ErrOrStderr(),
-				"edited the planned closure; players can play until then, unless you give --now")
-		}
-		return edited, err
-	}
+	return edited, err
+}
+
+// replacePlan closes the game now, and prints the plan so that the operator can enter it again.
+func replacePlan(
+	cmd *cobra.Command, t *adminclient.Client, q *game.CloseRequest, plan game.Maintenance,
+) (game.Maintenance, error) {
 	fmt.Fprintln(cmd.ErrOrStderr(), "replacing this planned closure; plan it again after opening:")
 	table := cli.NewTable(cmd.ErrOrStderr())
-	showClosure(table, old)
+	showClosure(table, plan)
 	if err := table.Flush(); err != nil {
-		return old, err
+		return plan, err
 	}
-	return change(cmd, t, game.CloseGame, q, "closing")
+	m, err := change(cmd, t, game.CloseGame, q, "closing")
+	if refusesNow(err) {
+		q.Now = false
+		return change(cmd, t, game.CloseGame, q, "closing")
+	}
+	return m, err
 }
 
 // isPlanned reports whether a closure's grace time has yet to begin.
@@ -141,8 +156,15 @@ func newRequire() *cobra.Command {
 			if cmd.Flags().Changed("url") {
 				q.URL = url
 			}
-			if args[0] == "none" || args[0] == "" {
-				return change(cmd, t, game.RequireVersion, &q, "")
+			switch args[0] {
+			case "":
+				return game.Maintenance{}, exit.Usagef("want a version, or none")
+			case "none":
+				m, err := change(cmd, t, game.RequireVersion, &q, "")
+				if refusesNone(err) {
+					return change(cmd, t, game.RequireVersion, &game.VersionRequest{}, "")
+				}
+				return m, err
 			}
 			old, err := adminclient.Send(cmd.Context(), t, game.GetMaintenance, &route.Empty{})
 			if err == nil && !*sure {
@@ -153,6 +175,7 @@ func newRequire() *cobra.Command {
 			if err != nil {
 				return old, err
 			}
+			q.URL = cmp.Or(q.URL, &old.UpdateURL) // 0.7.0 would remove an omitted link
 			return change(cmd, t, game.RequireVersion, &q, "")
 		}, show)
 }
