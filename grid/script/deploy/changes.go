@@ -1,9 +1,11 @@
 package deploy
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/thronggrid/throng/grid/fault"
@@ -35,7 +37,15 @@ type reading struct {
 	// Sources stays, so that taking back a failed edit does not count as a change.
 	Tried   string `json:"tried,omitempty"`
 	TriedAt uint64 `json:"tried_at,omitempty"`
+
+	// Ran has the versions that the node has followed since, by the start of their SourceChecksum.
+	// Their files may have reached script_dir too. Once the cluster has dropped such an archive,
+	// its log knows only the checksum of the build, which another release does not reproduce.
+	Ran map[string]uint64 `json:"ran,omitempty"`
 }
+
+// ranKey shortens a SourceChecksum, since reading.Ran holds up to module.LogMax of them.
+func ranKey(sources string) string { return fmt.Sprintf("%.16s", sources) }
 
 func (n *Node) lastReading() (r reading, err error) {
 	b, err := n.options.Settings.Setting(readingSetting)
@@ -51,17 +61,17 @@ func (n *Node) lastReading() (r reading, err error) {
 func (n *Node) updateReading(change func(*reading)) error {
 	n.readingMu.Lock()
 	defer n.readingMu.Unlock()
-	was, err := n.lastReading()
+	r, err := n.lastReading()
 	if err != nil {
 		return err
 	}
-	r := was
+	was, _ := json.Marshal(r) // strings and numbers cannot fail
 	change(&r)
-	if r == was {
+	now, _ := json.Marshal(r)
+	if bytes.Equal(now, was) {
 		return nil
 	}
-	b, _ := json.Marshal(r) // strings and numbers cannot fail
-	return n.options.Settings.PutSetting(readingSetting, b)
+	return n.options.Settings.PutSetting(readingSetting, now)
 }
 
 // noteAttempt records that script_dir is about to replace the active version.
@@ -79,6 +89,26 @@ func (n *Node) noteRead(sources string, version uint64) {
 	})
 	if err != nil { // the next start reaches the same verdict from the log of deploys
 		n.log.Warn("failed to record the state of script_dir", "error", err)
+	}
+}
+
+// noteRun records the sources of a version that was deployed while the node ran.
+func (n *Node) noteRun(v *version) {
+	sources := script.SourceChecksum(v.archive)
+	if n.options.Dir == "" || sources == "" {
+		return
+	}
+	err := n.updateReading(func(r *reading) {
+		maps.DeleteFunc(r.Ran, func(_ string, old uint64) bool {
+			return old+module.LogMax <= v.number
+		})
+		if r.Ran == nil {
+			r.Ran = make(map[string]uint64)
+		}
+		r.Ran[ranKey(sources)] = v.number
+	})
+	if err != nil {
+		n.log.Warn("failed to record the sources of the modules", "error", err)
 	}
 }
 
@@ -107,6 +137,7 @@ func (n *Node) judge(ctx context.Context, archive []byte, active uint64) (verdic
 		return verdict{}, err
 	}
 	sources := script.SourceChecksum(archive)
+	past.newest = max(past.newest, last.Ran[ranKey(sources)])
 	now := &reading{Sources: sources, Version: past.newest}
 	switch {
 	case past.newest == active:

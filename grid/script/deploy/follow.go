@@ -71,6 +71,8 @@ func (n *Node) look(ctx context.Context) (reloads bool) {
 		if v := n.try(ctx, s.Version); v != nil && v.err == nil {
 			if err := n.switchTo(v); err != nil {
 				n.log.Error("the node cannot switch to a version of the modules", "error", err)
+			} else {
+				n.noteRun(v)
 			}
 		}
 	}

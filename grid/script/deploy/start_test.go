@@ -190,6 +190,22 @@ func TestNewBinaryUndoesNothing(t *testing.T) {
 	})
 }
 
+// A reload reads only one node's directory. The other nodes first see their copies at a much later start.
+func TestNewBinaryKnowsFilesThatAnotherNodeReloaded(t *testing.T) {
+	inCluster(t, func(c *cluster) {
+		one, two := c.start(1, saysInTypeScript("first")), c.start(2, saysInTypeScript("first"))
+		c.pass(2)
+		one.deploy(saysInTypeScript("outdated"))
+		for i := range 8 { // until the cluster no longer keeps that archive
+			one.upload(c.build(saysInTypeScript(fmt.Sprint("fix ", i))))
+		}
+		c.release++
+		two = two.restart(saysInTypeScript("outdated"))
+		c.pass(2)
+		c.allSay("fix 7", one, two)
+	})
+}
+
 func TestUnusableDirectoryKeepsTheDeploy(t *testing.T) {
 	inBothSizes(t, says("faulty"), func(c *cluster, n *node) {
 		n.upload(c.build(says("fixed")))
