@@ -8,8 +8,10 @@ import (
 )
 
 // Releases up to 0.7.0 speak version 1 of the protocol. It uses TLS only with a studio's
-// certificates, and keys its proofs with the cluster secret itself. This file has all that a
-// rolling upgrade from 0.7.0 needs, and that lets both sides log why an older node is refused.
+// certificates, and keys its proofs with the cluster secret itself. This file has what a rolling
+// upgrade from 0.7.0 needs. The next release can drop that part, together with Options.Level and
+// the node's record of the level. Keep acceptPlainText and oldProofKeys for as long as an old node
+// should be told why it is refused, and refuse all its messages.
 //
 // Nobody on the path can make two newer nodes use version 1. The proofs cover the hellos, so a
 // valid proof shows that the peer itself has said that it knows no later version.
