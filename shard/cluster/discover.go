@@ -21,10 +21,10 @@ const (
 	discoverPause = time.Second
 )
 
-// checkJoin runs when an existing cluster member restarts. It contacts the addresses in
-// Options.Join that are not known peers, and stores them, since a peer's address may have changed.
-// It fails if a node at such an address belongs to another cluster, because the operator may have
-// meant this node to join that cluster.
+// checkJoin runs when a member restarts or a node has created a cluster. It contacts the addresses
+// in Options.Join that are not known peers, and stores them, since a peer's address may have
+// changed. It fails if a node at such an address belongs to another cluster, because the operator
+// may have meant this node to join that cluster.
 func (n *Node) checkJoin(ctx context.Context) error {
 	found, err := n.discover(ctx, n.self.peers)
 	if err != nil {

@@ -26,6 +26,7 @@
 //	new directory, both        joins if it can, and creates a cluster once all the other nodes
 //	                           have answered that they are new too
 //	new directory, neither     creates a single node whose peer port stays closed
+//	restored data, Bootstrap   creates a cluster at once, unless a node in Join has another one
 //	single node, Bootstrap     keeps its data and lets other nodes join
 //	existing directory         continues as the same node; until it is registered it also
 //	                           probes the Join addresses, because peers may have moved

@@ -90,14 +90,29 @@ func (n *Node) join(ctx context.Context) error {
 					"address", address, "error", err)
 			}
 		}
+		reason := "the cluster cannot be joined yet at " + strings.Join(reasons, "; at ")
 		if n.options.Bootstrap && allNew {
-			return n.createCluster()
+			err := n.checkNew(ctx)
+			if err == nil {
+				return n.createCluster()
+			}
+			reason = "the cluster cannot be created yet: " + err.Error()
+			if n.liveness.logged.first(reason) {
+				n.log.Warn("the cluster cannot be created yet; retrying", "error", err)
+			}
 		}
-		n.waits("the cluster cannot be joined yet at " + strings.Join(reasons, "; at "))
+		n.waits(reason)
 		if err := clock.Sleep(ctx, n.clock, joinPause); err != nil {
 			return fmt.Errorf("join the cluster: %w", err)
 		}
 	}
+}
+
+func (n *Node) checkNew(ctx context.Context) error {
+	if n.options.CheckNew == nil {
+		return nil
+	}
+	return n.options.CheckNew(ctx)
 }
 
 // isNew reports whether err is the answer of a node that is in no cluster yet.

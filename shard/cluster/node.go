@@ -133,7 +133,7 @@ func (n *Node) open(ctx context.Context) error {
 		})
 		return nil
 	}
-	if known {
+	if known || n.founder() {
 		if err := n.checkJoin(ctx); err != nil {
 			return err
 		}
@@ -189,7 +189,8 @@ func (n *Node) ensureNumber(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// Restored data needs a cluster of its own, whatever the other nodes would answer.
+	// Restored data needs a cluster of its own, and the other nodes may not run yet. If one of them
+	// is still in another cluster, checkJoin stops this node.
 	restoresCluster := o.Bootstrap && table != nil
 	if len(o.Join) == 0 || restoresCluster {
 		return n.createCluster()

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"context"
 	"errors"
 	"log/slog"
 	"time"
@@ -31,6 +32,9 @@ type Options struct {
 	// Only one of the nodes may have it.
 	Bootstrap bool
 	Join      []string // peer addresses of existing nodes
+	// CheckNew, if set, is called once all the other addresses in Join are new. While it returns an
+	// error, the node creates no cluster and keeps trying to join.
+	CheckNew func(context.Context) error
 
 	Addresses Addresses
 	Zone      string

@@ -140,6 +140,11 @@ func (k *Cluster) check(c *Config) (wrong Mistakes) {
 	if k.Clustered() {
 		wrong = append(wrong, k.checkAdvertised(c)...)
 	}
+	if k.Bootstrap && len(k.Join) == 1 {
+		// With nobody to ask, that node would create a second cluster after losing its disk.
+		wrong = append(wrong, c.mistake("join", " has only one address: with bootstrap, list all "+
+			"nodes, so that the first can ask the others whether they have a cluster"))
+	}
 	hasCert := k.TLSCertFile != ""
 	if (k.TLSKeyFile != "") != hasCert {
 		wrong = append(wrong, c.mistake("peer_tls_cert_file",

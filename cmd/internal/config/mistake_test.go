@@ -18,6 +18,7 @@ func TestOddFiles(t *testing.T) {
 		"client_addr: :80\nhttp_addr: 127.0.0.1:80": ":2: http_addr 127.0.0.1:80: client_addr :80 has the same port",
 		"http_addr: localhost:7400":                 ":1: http_addr localhost:7400: --client-addr 127",
 		"client_addr: :80\npeer_addr: 127.0.0.1:80": ":2: peer_addr 127.0.0.1:80: client_addr :80 has the same port",
+		"bootstrap: true\njoin: [127.0.0.1:7402]":   ":2: join has only one address",
 		"bootstrap: true\npeer_addr: :7402": `:2: peer_addr ":7402" is not an address that other nodes ` +
 			"can connect to: set advertise_peer_addr",
 	} {

@@ -85,7 +85,7 @@ func (n *Node) join(ctx context.Context) error {
 	table := shard.NewTable(cmp.Or(c.Node.Shards, n.defaultShards()))
 	err = n.core.Join(ctx, cluster.Options{
 		Begin: begin, Clock: n.clock, Logger: n.log, Random: func(b []byte) { rand.Read(b) },
-		Bootstrap: c.Cluster.Bootstraps(), Join: c.Cluster.Join,
+		Bootstrap: c.Cluster.Bootstraps(), Join: c.Cluster.Join, CheckNew: n.checkNewGame,
 		Addresses: n.addresses(), Zone: c.Cluster.Zone, PublicURL: c.Cluster.PublicURL,
 		Version: n.version, GoModule: n.goModule != nil,
 		Table: table, Replicas: c.Cluster.Replicas, Expected: n.expected(), Keys: keys,
@@ -135,6 +135,34 @@ func (n *Node) join(ctx context.Context) error {
 		return n.adoptKeys(&t.Keys)
 	}
 	return n.core.Shards.Ready(ctx)
+}
+
+// ownerTimeout limits one attempt to read which cluster owns the database.
+const ownerTimeout = 10 * time.Second
+
+// checkNewGame returns an error unless the database, if there is one, has never had a cluster. All
+// nodes also look new if their disks are lost or not mounted, and must not serve an empty game.
+func (n *Node) checkNewGame(ctx context.Context) error {
+	if n.database == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, ownerTimeout)
+	defer cancel()
+	db, err := readDatabase(ctx, n.config.Node.DatabaseURL, DatabaseTables(), n.log)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	has, err := db.Status(ctx)
+	if err != nil {
+		return fmt.Errorf("check that the database has no cluster: %w", err)
+	}
+	if has.Cluster != (grid.ID{}) {
+		return fmt.Errorf("all nodes have empty data directories, but the database belongs to the "+
+			"cluster %v: mount the nodes' disks, restore a backup or the database's checkpoint, "+
+			"or use an empty database for a new game", has.Cluster)
+	}
+	return nil
 }
 
 // expected returns the shard and replica counts that this node's configuration sets explicitly. An

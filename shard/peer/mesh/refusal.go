@@ -150,6 +150,6 @@ func notReady(h *hello) *peer.Refusal {
 }
 
 func notJoined(h *hello) *peer.Refusal {
-	return refuse(peer.NotJoined, "the node at %s is not part of a cluster yet: start it with "+
-		"`join`, or the first node of a new cluster with `--bootstrap`", h.address)
+	return refuse(peer.NotJoined, "the node at %s is not part of a cluster yet: a new cluster "+
+		"needs `bootstrap` on the node that advertises the first address in `join`", h.address)
 }
