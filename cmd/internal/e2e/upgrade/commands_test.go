@@ -4,14 +4,16 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/internal/e2e/game"
+	"github.com/thronggrid/throng/grid/leaderboard"
 	admingame "github.com/thronggrid/throng/netio/admin/game"
 )
 
 // Operators use this version's commands from the first upgraded node on, and also during a rollback.
-func TestMaintenanceOnTheLastRelease(t *testing.T) {
+func TestCommandsOnTheLastRelease(t *testing.T) {
 	t.Parallel()
 	s := game.Serve(t, lastRelease(t), t.TempDir())
 	program.Must(t, s.Login("tester"))
@@ -35,5 +37,14 @@ func TestMaintenanceOnTheLastRelease(t *testing.T) {
 	}
 	if m := run("require none"); m.MinimumVersion != "" {
 		t.Errorf("the minimum version is still %s", m.MinimumVersion)
+	}
+
+	s.Admin(t, "board", "create", "weekly", "--schedule", "@weekly")
+	var board struct {
+		Keep time.Duration `json:"keep_seconds"`
+	}
+	program.Must(t, json.Unmarshal([]byte(s.Admin(t, "board", "show", "weekly", "-o", "json")), &board))
+	if keep := board.Keep * time.Second; keep != leaderboard.KeepForever {
+		t.Errorf("a new board keeps its periods for %v", keep)
 	}
 }

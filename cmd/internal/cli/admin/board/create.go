@@ -70,6 +70,9 @@ func (c *creation) read() (err error) {
 		return exit.Usagef("--operator %q: want best, set, incr or decr", c.operator)
 	}
 	if c.keep == "all" {
+		if c.Schedule != "" {
+			c.Keep = leaderboard.KeepForever // for a node of 0.7.0, 0 means no past periods
+		}
 		return nil
 	}
 	c.Keep, err = config.ParseDuration(c.keep)
