@@ -444,7 +444,7 @@ func FuzzFind(f *testing.F) {
 	x := w.node(heroes(10))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		in := pack.NewCursor(b)
-		if _, err := x.Serve(t.Context(), nil, &in, 6, nil); fault.CodeOf(err) == fault.Internal {
+		if _, err := x.Serve(t.Context(), new(grid.Caller), &in, 6, nil); fault.CodeOf(err) == fault.Internal {
 			t.Error(err)
 		}
 	})

@@ -61,7 +61,7 @@ func Ops(s *grid.Services) (all []grid.Op) {
 					op.Scope = f.Scopes + ".write"
 				}
 			}
-			all = append(all, op)
+			all = append(all, untilFinalised(s, op))
 		}
 	}
 	return all

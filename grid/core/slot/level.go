@@ -3,6 +3,7 @@ package slot
 import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/internal/features"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // The since map holds the feature level that introduced each command. The variable newest is the
@@ -20,6 +21,22 @@ var since, newest = func() (at map[grid.Kind]uint64, newest uint64) {
 	}
 	return at, newest
 }()
+
+// untilFinalised makes an operation of an unreleased level explain why it is not available yet.
+// The slot would refuse it too, but only with the last release's error for an unknown command.
+func untilFinalised(s *grid.Services, op grid.Op) grid.Op {
+	if op.Prepare == nil || op.Since == 0 || grid.FeatureLevels[op.Since-1].Released != "" {
+		return op
+	}
+	return op.PreparedBy(func(
+		c *grid.Caller, in *pack.Cursor, n int, out []byte,
+	) (key, body []byte, err error) {
+		if err := s.RequireLevel(op.Since, op.Name); err != nil {
+			return nil, out, err
+		}
+		return op.Prepare(c, in, n, out)
+	})
+}
 
 // refuse returns an error if the command does not exist at the given feature level. It must behave
 // like a replica that runs an older release: it creates no state, and it returns the same error

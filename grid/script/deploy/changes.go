@@ -35,6 +35,7 @@ type reading struct {
 	// Tried is the checksum of other sources that were to replace the version TriedAt. It is stored
 	// before a deploy, so that a crash cannot make the node repeat that deploy after a later one.
 	// Sources stays, so that taking back a failed edit does not count as a change.
+	// An edit that another deploy has overtaken is recorded in the same way.
 	Tried   string `json:"tried,omitempty"`
 	TriedAt uint64 `json:"tried_at,omitempty"`
 
@@ -77,6 +78,27 @@ func (n *Node) updateReading(change func(*reading)) error {
 // noteAttempt records that script_dir is about to replace the active version.
 func (n *Node) noteAttempt(sources string, active uint64) error {
 	return n.updateReading(func(r *reading) { r.Tried, r.TriedAt = sources, active })
+}
+
+// noteOvertaken records an edit of script_dir that was there when another deploy replaced the
+// version was. The deploy is then the later decision, which the next start must not undo.
+func (n *Node) noteOvertaken(was uint64) {
+	if n.options.Dir == "" {
+		return
+	}
+	own, err := n.compile()
+	if err != nil {
+		return // no start would deploy it either
+	}
+	sources := script.SourceChecksum(own.archive)
+	err = n.updateReading(func(r *reading) {
+		if r.Known && sources != r.Sources {
+			r.Tried, r.TriedAt = sources, was
+		}
+	})
+	if err != nil {
+		n.log.Warn("failed to record the state of script_dir", "error", err)
+	}
 }
 
 // noteRead records the sources in script_dir, which no start needs to deploy any more. A start

@@ -7,10 +7,11 @@
 // nodes or on none; see package grid/script/module.
 //
 // A starting node deploys its directory if the cluster has no modules, or if the sources have
-// changed since the node last read them (start.go, changes.go). A change does not count if those
-// files were rolled back, or if the cluster has deployed them in the meantime. A node that has no
-// earlier reading, because it is new or restored, cannot tell new files from outdated ones, and
-// deploys nothing. If the directory cannot be deployed, the node runs the active version.
+// changed since the node last read them (start.go, changes.go). A change does not count if the
+// node has seen a later deploy, if those files were rolled back, or if the cluster has deployed
+// them in the meantime. A node that has no earlier reading, because it is new or restored, cannot
+// tell new files from outdated ones, and deploys nothing.
+// If the directory cannot be deployed, the node runs the active version.
 //
 // A Go module is compiled into the node, so it is part of every version (builds.go).
 //

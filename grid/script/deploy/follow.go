@@ -73,6 +73,9 @@ func (n *Node) look(ctx context.Context) (reloads bool) {
 				n.log.Error("the node cannot switch to a version of the modules", "error", err)
 			} else {
 				n.noteRun(v)
+				if runs != nil {
+					n.noteOvertaken(runs.number)
+				}
 			}
 		}
 	}

@@ -140,12 +140,8 @@ func (n *Node) HasMatch(module string) bool {
 	return n.starting.Load() != nil || v != nil && v.runtime.HasMatch(module)
 }
 
-// read compiles the modules in script_dir, or returns nil if script_dir is not set. It logs
-// warnings about skipped files.
-func (n *Node) read() (*directory, error) {
-	if n.options.Dir == "" {
-		return nil, nil
-	}
+// compile compiles the modules in script_dir, which must be set.
+func (n *Node) compile() (*directory, error) {
 	dir, err := source.Dir(n.options.Dir)
 	if err != nil {
 		return nil, fmt.Errorf("read the modules: %w", err)
@@ -160,6 +156,19 @@ func (n *Node) read() (*directory, error) {
 		own.skipped = slices.DeleteFunc(own.skipped, func(warning string) bool {
 			return warning == script.NoModules || strings.HasSuffix(warning, source.GoNotRun)
 		})
+	}
+	return own, nil
+}
+
+// read is like compile, but logs warnings about skipped files, and keeps them for the status. It
+// returns nil if script_dir is not set.
+func (n *Node) read() (*directory, error) {
+	if n.options.Dir == "" {
+		return nil, nil
+	}
+	own, err := n.compile()
+	if err != nil {
+		return nil, err
 	}
 	n.own.Store(own)
 	script.LogWarnings(n.log, own.skipped)

@@ -53,6 +53,7 @@ type startModel struct {
 	deploys    []int // oldest first
 	rolledBack map[int]bool
 	read       map[uint32]modelReading // missing for a node that has not read its directory yet
+	overtaken  map[uint32]int          // edits that were in a node's directory at a deploy
 }
 
 type modelReading struct {
@@ -68,6 +69,16 @@ func (m *startModel) note(node uint32, files int) {
 		count--
 	}
 	m.read[node] = modelReading{files, count}
+	delete(m.overtaken, node)
+}
+
+// overtake notes the edits in the nodes' directories, after a deploy.
+func (m *startModel) overtake(dirs []int) {
+	for i, files := range dirs {
+		if node := uint32(i + 1); files != m.read[node].files {
+			m.overtaken[node] = files
+		}
+	}
 }
 
 // start is the rule: a start deploys only a change that is news to the cluster.
@@ -77,6 +88,9 @@ func (m *startModel) start(node uint32, files int) {
 		return
 	}
 	isNews := !slices.Contains(m.deploys[last.deploys:], files) && !m.rolledBack[files]
+	if edit, isOld := m.overtaken[node]; isOld && edit == files && isNews && files != m.active() {
+		return
+	}
 	if len(m.deploys) == 0 || hasRead && isNews && files != m.active() {
 		m.deploys = append(m.deploys, files)
 	}
@@ -108,7 +122,7 @@ func TestStartModel(t *testing.T) {
 func runStartModel(c *cluster, random *rand.Rand, size int, source func(string) string) {
 	const variants = 6 // the cluster keeps that many archives
 	module := func(files int) string { return source(fmt.Sprint(files)) }
-	m := startModel{rolledBack: map[int]bool{}, read: map[uint32]modelReading{}}
+	m := startModel{rolledBack: map[int]bool{}, read: map[uint32]modelReading{}, overtaken: map[uint32]int{}}
 	nodes, dirs := make([]*node, size), make([]int, size)
 	for i := range nodes {
 		nodes[i] = c.start(uint32(i+1), module(0))
@@ -125,6 +139,7 @@ func runStartModel(c *cluster, random *rand.Rand, size int, source func(string) 
 			dirs[i] = files
 			n.write(module(files))
 		}
+		deploys := len(m.deploys)
 		switch step {
 		case "upload":
 			n.upload(c.build(module(files)))
@@ -142,6 +157,7 @@ func runStartModel(c *cluster, random *rand.Rand, size int, source func(string) 
 			c.restored = true
 			delete(c.disks, n.number)
 			delete(m.read, n.number)
+			delete(m.overtaken, n.number)
 			fallthrough
 		case "restart", "edit and restart":
 			if len(m.deploys) > 2 && len(steps) > 30 { // a new build takes another of the kept archives
@@ -149,6 +165,9 @@ func runStartModel(c *cluster, random *rand.Rand, size int, source func(string) 
 			}
 			nodes[i] = n.restart(module(dirs[i]))
 			m.start(n.number, dirs[i])
+		}
+		if len(m.deploys) > deploys {
+			m.overtake(dirs)
 		}
 		c.pass(2)
 		c.allSay(fmt.Sprint(m.active()), nodes...)

@@ -85,8 +85,8 @@ func readPlayOptions(c nk.Call) (how playOptions) {
 	given := decode[map[string]json.RawMessage](c, 3)
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		if fields[name] == nil {
-			c.ArgError(3, fmt.Sprintf("%.64q is unknown: use code, create, newCode (new_code in "+
-				"Lua) or options", name))
+			c.ArgError(3, fmt.Sprintf("%.64q is unknown: use code, create, new_code or options",
+				name))
 		}
 		if err := json.Unmarshal(given[name], fields[name]); err != nil {
 			c.ArgError(3, name+": "+err.Error())

@@ -74,12 +74,13 @@ export class DataStream<E extends MatchEvents & Record<keyof E, unknown[]>> exte
   }
 
   /**
-   * Sends bytes, text or an object as JSON to the other members, or to the listed sessions. An empty list reaches
-   * nobody. In an authoritative match, it goes to the handler. Old game data is useless, so none is queued or resent:
-   * the result is false if the data was dropped because the client is offline, the connection is congested or the
-   * server has throttled it.
+   * Sends bytes, text or an object as JSON to the other members, or to the listed sessions. An empty list or an
+   * explicit undefined reaches nobody. In an authoritative match, it goes to the handler. Old game data is useless, so
+   * none is queued or resent: the result is false if the data was dropped because the client is offline, the connection
+   * is congested or the server has throttled it.
    */
-  send(opCode: Int64, data: Uint8Array | Json = "", to?: readonly string[]): boolean {
+  send(opCode: Int64, data: Uint8Array | Json = "", ...recipients: [to?: readonly string[]]): boolean {
+    const to = recipients.length === 0 ? undefined : (recipients[0] ?? []); // a failed lookup gives undefined
     // In the protocol, an empty list means everyone.
     if (to?.length === 0 && matchType(this.id) !== "authoritative") return this.present;
     const listed = to?.length === 0 ? undefined : to;
@@ -220,9 +221,9 @@ export class Match<S = object, M extends MessageTypes = AnyMessages, E = AnyEven
    */
   override send<K extends keyof M & string>(name: K, ...data: M[K]): boolean;
   override send(opCode: Int64, data?: Uint8Array | Json, to?: readonly string[]): boolean;
-  override send(kind: string | Int64, ...[data, to]: unknown[]): boolean {
+  override send(kind: string | Int64, ...[data, ...recipients]: unknown[]): boolean {
     if (typeof kind === "string") return super.send(OP_NAMED, encodeNamed(kind, data));
-    return super.send(kind, data as Json, to as string[]);
+    return super.send(kind, data as Json, ...(recipients as [string[]?]));
   }
 
   /**

@@ -227,7 +227,8 @@ class Player {
   edit = (seq, text) => this.joined.room.update(Number(seq), text);
   signal = (text) => this.joined.room.signal(text);
   send = (kind, opCode, text) => this.joined[kind].send(BigInt(opCode), text);
-  sendToNobody = (kind, opCode, text) => this.joined[kind].send(BigInt(opCode), text, []);
+  sendToNobody = (kind, opCode, text) =>
+    [[], undefined, null].map((to) => this.joined[kind].send(BigInt(opCode), text, to)).at(0);
   tell = (name, data) => this.joined.match.send(name, JSON.parse(data));
   accept = (session) => this.joined.party.accept({ session });
   decline = (session) => this.joined.party.remove({ session });
