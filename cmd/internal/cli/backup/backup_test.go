@@ -51,7 +51,9 @@ func TestRecordsAreAskedFor(t *testing.T) {
 	} {
 		queries := make(chan string, 1)
 		node := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-			queries <- r.URL.RawQuery
+			if r.URL.Path == "/admin/backup" {
+				queries <- r.URL.RawQuery
+			}
 		}))
 		_, _ = execute(t, New("throng"), "--http-addr", node.Listener.Addr().String(), flag,
 			filepath.Join(t.TempDir(), "today.throng")) // the empty reply is not a backup
