@@ -125,12 +125,16 @@ func (b *Boards) create(
 		if t.FeatureLevel >= keepLevel && set.schedule != "" {
 			set.keep = x.keep // SetKeep may have changed it since a backend first sent this request
 		}
+		asGiven := r.settings()
+		if t.FeatureLevel >= keepAllLevel {
+			asGiven.keep = set.keep
+		}
 		switch {
 		case x.leaving != 0:
 			return out, notYet(beingDeleted, x.name)
 		// Also compare the settings exactly as requested, because older boards store their schedule
 		// without normalizing it.
-		case !x.hasSettings(set) && !x.hasSettings(r.settings()):
+		case !x.hasSettings(set) && !x.hasSettings(asGiven):
 			return out, fault.New(fault.AlreadyExists,
 				"board %q exists, with sort %v, operator %v or other settings that differ: "+
 					"use those that board.info tells, or another name", x.name, x.sort, x.operator)

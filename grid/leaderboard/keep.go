@@ -16,6 +16,10 @@ const KeepForever = KeepMax + 24*time.Hour
 // keepLevel is the feature level from which KeepForever and SetKeep are available.
 const keepLevel = 4
 
+// keepAllLevel is the feature level from which a board that kept no periods, under a schedule that
+// was not normalized, can still be created again by the same request, which now keeps all.
+const keepAllLevel = 8
+
 const keepForever = int64(KeepForever / time.Second)
 
 // NakamaKeep returns the Keep of a board that a script or an import creates. Like Nakama, such a

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/script/job"
@@ -16,7 +17,8 @@ func TestSchedulesAcrossAnUpgrade(t *testing.T) {
 	const stepAndMonday = "0 0 */14 * 1"
 	inWorld(t, func(w *world) {
 		create := func(board, schedule string) fault.Code {
-			return try(w, backend, leaderboard.Create, &leaderboard.CreateRequest{Board: board, Schedule: schedule})
+			return try(w, backend, leaderboard.Create,
+				&leaderboard.CreateRequest{Board: board, Schedule: schedule, Keep: time.Hour})
 		}
 		publish := func(schedule string) fault.Code {
 			_, err := module.Client{Calls: w.calls}.Publish(w.Context(), 0, nil,
@@ -39,5 +41,8 @@ func TestSchedulesAcrossAnUpgrade(t *testing.T) {
 			end := must(w, backend, leaderboard.Info, &leaderboard.InfoRequest{Board: c[0]}).End
 			w.want(c[0], time.Unix(end, 0).UTC().Format("01-02"), c[2])
 		}
+		w.shards.SetLevel(uint64(len(grid.FeatureLevels)))
+		keepingAll := &leaderboard.CreateRequest{Board: "old", Schedule: stepAndMonday}
+		w.want("the old board with another retention", try(w, backend, leaderboard.Create, keepingAll), fault.OK)
 	})
 }
