@@ -12,7 +12,6 @@ import (
 
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/internal/e2e/admintest"
-	testgame "github.com/thronggrid/throng/cmd/internal/e2e/game"
 	"github.com/thronggrid/throng/grid/core/audit"
 	"github.com/thronggrid/throng/netio/admin"
 )
@@ -66,31 +65,6 @@ func TestDeployCommand(t *testing.T) {
 	c.Kill()
 	program.Must(t, c.Start(t.Context()), c.Ready(t.Context()))
 	expectGreeting(t, "hello", nodes...)
-}
-
-// TestDeploySurvivesACrash checks that a real node keeps its reading of script_dir, and leaves it out of backups.
-func TestDeploySurvivesACrash(t *testing.T) {
-	t.Parallel()
-	greets := func(text string) string {
-		return directory(t, "main.lua", `require("nakama").register_rpc(function() return "`+text+`" end, "greet")`)
-	}
-	start := func(data, modules, want string) testgame.Server {
-		s := testgame.ServeKillable(t, program.Path(t), data, "--script-dir", modules)
-		backend := program.DialBackend(t, s.Addr, data)
-		defer backend.Close()
-		if got, err := backend.CallFunction(t.Context(), "greet", ""); got != want {
-			t.Fatalf("got %q, %v, want %q", got, err, want)
-		}
-		return s
-	}
-	data, file := t.TempDir(), filepath.Join(t.TempDir(), "today.throng")
-	s := start(data, greets("faulty"), "faulty")
-	program.Run(t, append([]string{"script", "deploy", greets("fixed")}, s.AdminFlags()...)...)
-	s.Admin(t, "backup", file)
-	s.Kill(t)
-	start(data, greets("faulty"), "fixed").Kill(t)
-	start(data, greets("next"), "next").Kill(t)
-	start(testgame.Restore(t, file), greets("outdated"), "fixed")
 }
 
 func TestBadUploadChangesNothing(t *testing.T) {

@@ -108,3 +108,30 @@ func TestRestoreWithOldKeys(t *testing.T) {
 		t.Error("the restored node has another server key")
 	}
 }
+
+// TestDeploySurvivesACrash checks that a real node keeps its reading of script_dir, and leaves it out of backups.
+func TestDeploySurvivesACrash(t *testing.T) {
+	t.Parallel()
+	greets := func(text string) string {
+		dir, code := t.TempDir(), `require("nakama").register_rpc(function() return "`+text+`" end, "greet")`
+		program.Must(t, os.WriteFile(filepath.Join(dir, "main.lua"), []byte(code), 0o600))
+		return dir
+	}
+	start := func(data, modules, want string) game.Server {
+		s := game.ServeKillable(t, program.Path(t), data, "--script-dir", modules)
+		backend := program.DialBackend(t, s.Addr, data)
+		defer backend.Close()
+		if got, err := backend.CallFunction(t.Context(), "greet", ""); got != want {
+			t.Fatalf("got %q, %v, want %q", got, err, want)
+		}
+		return s
+	}
+	data, file := t.TempDir(), filepath.Join(t.TempDir(), "today.throng")
+	s := start(data, greets("faulty"), "faulty")
+	program.Run(t, append([]string{"script", "deploy", greets("fixed")}, s.AdminFlags()...)...)
+	s.Admin(t, "backup", file)
+	s.Kill(t)
+	start(data, greets("faulty"), "fixed").Kill(t)
+	start(data, greets("next"), "next").Kill(t)
+	start(game.Restore(t, file), greets("outdated"), "fixed")
+}
