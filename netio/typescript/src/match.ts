@@ -79,8 +79,8 @@ export class DataStream<E extends MatchEvents & Record<keyof E, unknown[]>> exte
    * none is queued or resent: the result is false if the data was dropped because the client is offline, the connection
    * is congested or the server has throttled it.
    */
-  send(opCode: Int64, data: Uint8Array | Json = "", ...recipients: [to?: readonly string[]]): boolean {
-    const to = recipients.length === 0 ? undefined : (recipients[0] ?? []); // a failed lookup gives undefined
+  send(opCode: Int64, data: Uint8Array | Json = "", to?: readonly string[]): boolean {
+    if (arguments.length > 2) to ??= []; // a failed lookup gives undefined
     // In the protocol, an empty list means everyone.
     if (to?.length === 0 && matchType(this.id) !== "authoritative") return this.present;
     const listed = to?.length === 0 ? undefined : to;

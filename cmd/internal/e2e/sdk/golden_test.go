@@ -57,6 +57,7 @@ type describedOperation struct{ Name, Request, Reply string }
 
 type describedField struct {
 	Name, Type string
+	Hints      []string
 	Words      []string
 }
 
@@ -227,6 +228,11 @@ func (p *description) exchange(player *player, c *mockConn, op *grid.Op, name st
 	request := p.object(name, want)
 	delete(request, "username") // only a backend may set names
 	delete(request, "displayName")
+	for i, field := range p.Structs[name].Fields[:len(want)] {
+		if slices.Contains(field.Hints, "nonempty") && isEmpty(want[i]) {
+			delete(request, field.Name) // the protocol has no other way to omit it
+		}
+	}
 	text, _ := json.Marshal(request)
 	call := player.start("op", op.Name, string(text))
 	var f wire.Frame

@@ -25,7 +25,7 @@ type slowLink struct {
 	addr string
 
 	mu          sync.Mutex
-	connections int
+	connections int             // those that carried the map, since a slow dial starts a second one
 	mapBytes    int             // how much of the match's map the server has sent
 	waits       []time.Duration // of each packet from the server
 }
@@ -44,19 +44,22 @@ func newSlowLink(t *testing.T, to string) *slowLink {
 			return
 		}
 		defer server.Close()
-		l.mu.Lock()
-		l.connections++
-		l.mu.Unlock()
 		go carry(server, client, func([]byte, time.Duration) {})
-		carry(client, server, l.note)
+		hasMap := false
+		carry(client, server, func(data []byte, wait time.Duration) { l.note(data, wait, &hasMap) })
 	})
 	return l
 }
 
-func (l *slowLink) note(data []byte, wait time.Duration) {
+func (l *slowLink) note(data []byte, wait time.Duration, hasMap *bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.mapBytes += 8 * bytes.Count(data, []byte("mmmmmmmm"))
+	mapBytes := 8 * bytes.Count(data, []byte("mmmmmmmm"))
+	if mapBytes > 0 && !*hasMap {
+		*hasMap = true
+		l.connections++
+	}
+	l.mapBytes += mapBytes
 	l.waits = append(l.waits, wait)
 }
 
