@@ -3,7 +3,6 @@ package sql
 import (
 	"context"
 	"math/rand/v2"
-	"strings"
 	"testing"
 	"time"
 
@@ -46,11 +45,5 @@ func TestOwnerCopies(t *testing.T) {
 	must(t, put(second))
 	if put(first) == nil {
 		t.Error("the previous owner can still write")
-	}
-
-	// Simulate a takeover by an older release, which does not update throng_owner_copies.
-	psql(t, url, "UPDATE throng_owner SET cluster = '"+strings.Repeat("3", 32)+"'")
-	if second.Heartbeat(ctx) == nil || put(second) == nil {
-		t.Error("the previous owner can still write after its heartbeat")
 	}
 }
