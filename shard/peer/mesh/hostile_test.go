@@ -33,6 +33,7 @@ func TestGarbage(t *testing.T) {
 		}
 		dialed = append(dialed, c)
 		c.Write([]byte(text))
+		c.(*net.TCPConn).CloseWrite() // or the node waits for the rest of a TLS record
 		if got, _ := readAll(c); len(got) > 0 {
 			t.Errorf("%q is answered %q", text, got)
 		}

@@ -36,7 +36,9 @@ func (c *conn) read() error {
 			if wrong != nil {
 				return protocolError{wrong}
 			}
-			have = copy(buf, buf[used:have])
+			if used > 0 { // a large frame arrives in many small records, and stays where it is
+				have = copy(buf, buf[used:have])
+			}
 			buf = fit(buf, have, need)
 		}
 		if err != nil {
