@@ -88,6 +88,9 @@ var minimums = map[string]int{
 	"tables that ended as stopped":           50,
 }
 
+// notSimulated lists the requests that no player sends yet. Only the boards' model test covers them, without faults.
+var notSimulated = []string{"board.release", "board.submit_record", "tournament.submit"}
+
 const (
 	// faultsMin is how often each fault must be injected per hundred seeds.
 	faultsMin = 5
@@ -135,7 +138,11 @@ func (s stats) exercised(t *testing.T, seeds int) {
 		check(f.name, faultsMin)
 	}
 	for _, o := range slot.Ops(new(grid.Services)) {
-		if o.Serve == nil && o.Commit == nil { // only operations that run in a slot
+		runsInSlot := o.Serve == nil && o.Commit == nil
+		switch isListed := slices.Contains(notSimulated, o.Name); {
+		case isListed && s[o.Name] > 0:
+			t.Errorf("remove %s from notSimulated", o.Name)
+		case runsInSlot && !isListed:
 			check(o.Name, requestsMin)
 		}
 	}
