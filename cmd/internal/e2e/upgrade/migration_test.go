@@ -291,12 +291,14 @@ func TestOlderRelease(t *testing.T) {
 	t.Run("holds up the migration while it runs", func(t *testing.T) {
 		r := unpackReleased(t, level)
 		c := r.cluster(t, r.database(t, postgres.StartLocal(t)))
-		c.Nodes[2].Use(old)
-		ctx, stop := context.WithCancel(t.Context())
-		defer stop()
-		go func() { _ = c.Nodes[2].Start(ctx) }() // it never becomes ready
+		for _, n := range c.Nodes {
+			n.Use(old)
+		}
+		program.Must(t, c.StartTogether(t.Context()), c.Ready(t.Context()))
 		started := make(chan error, 2)
 		for _, n := range c.Nodes[:2] {
+			n.Kill()
+			n.Use(program.Path(t))
 			go func() { started <- n.Start(t.Context()) }()
 		}
 		program.Eventually(t, "the old node is declared dead", func() bool {
@@ -311,7 +313,7 @@ func TestOlderRelease(t *testing.T) {
 		if files := backupsOf(c); len(files) > 0 {
 			t.Fatalf("the migration has begun: %v", files)
 		}
-		stop()
+		c.Nodes[2].Kill()
 		program.Must(t, <-started, <-started)
 		r.Cluster.check(t, serverOf(c, 0))
 	})
