@@ -82,7 +82,7 @@ type confirmCloseCommand struct {
 	at  int64  // when the callback was due, in Unix seconds
 }
 
-// confirmClose reports whether the slot's time has reached that of a callback. The stripe need not
+// confirmClose reports whether the slot has reached a callback's time. The stripe need not
 // exist, because one that is created later can only receive later scores.
 func (b *Boards) confirmClose(t *grid.Turn, c confirmCloseCommand) (call.BoolReply, error) {
 	if t.Stamp/second < c.at {

@@ -19,7 +19,7 @@ const noScore = math.MaxInt64
 
 func hasWrites(d *ranking.Detail) bool { return d != nil && d.Writes > 0 }
 
-// hasNoScore reports whether a record is stored as that of an entrant without a score.
+// hasNoScore reports whether a record belongs to an entrant without a score.
 func (x *board) hasNoScore(l *ranking.Line) bool {
 	return l.Score == noScore && l.Sub == noScore && x.rules != nil && !hasWrites(l.Detail)
 }

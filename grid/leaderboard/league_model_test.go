@@ -129,7 +129,7 @@ func (s *league) closeLate(t *rapid.T) {
 	s.stamp = late
 	s.lag = 0
 	for n := range players {
-		// The test's clock is that of the late stripes now, so the root's players must not play.
+		// The test now runs on the late stripes' clock, so the root's players must not play.
 		owner := person(n)
 		isLate := s.create.Stripes > 0 && stripeOf(&owner, s.create.Stripes) != 0
 		if isLate && rapid.Bool().Draw(t, "plays late") {

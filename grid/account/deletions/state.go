@@ -14,7 +14,9 @@ import (
 
 const (
 	// A row consists of one receiver, the time and the user id.
-	timeAt, userAt, rowBytes = 1, 9, 25
+	timeAt   = 1
+	userAt   = 9
+	rowBytes = 25
 	// rowMemoryBytes is the approximate memory use of a row.
 	rowMemoryBytes = 64
 )

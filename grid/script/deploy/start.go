@@ -32,7 +32,9 @@ type starter struct {
 // Start loads the node's modules. Until Close, the node then switches to each version of the
 // modules that the cluster activates.
 func (n *Node) Start(ctx context.Context, calls *call.Client, services script.Node) error {
-	n.calls, n.services, n.modules = calls, services, module.Client{Calls: calls}
+	n.calls = calls
+	n.services = services
+	n.modules = module.Client{Calls: calls}
 	s := starter{Node: n}
 	own, err := n.read()
 	s.refusal = err

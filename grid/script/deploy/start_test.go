@@ -424,7 +424,7 @@ func TestSourceChecksumIsStable(t *testing.T) {
 				err = os.Symlink(file, filepath.Join(dir, name))
 			}
 			if err != nil {
-				t.Skip(err)
+				t.Fatal(err)
 			}
 		}
 		c.release++

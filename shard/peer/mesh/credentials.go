@@ -37,7 +37,9 @@ type credentials struct {
 // Established connections stay open.
 func (m *Mesh) SetCredentials(secret, extra []byte, certificates *Certificates) error {
 	o := m.o
-	o.Secret, o.ExtraSecret, o.Certificates = secret, extra, certificates
+	o.Secret = secret
+	o.ExtraSecret = extra
+	o.Certificates = certificates
 	if err := o.validate(); err != nil {
 		return err
 	}
