@@ -36,8 +36,11 @@ func (l *boardCycle) run() bool {
 		r.Tournament = &leaderboard.Rules{Duration: 1 << 30}
 		ok = l.make(&r) && l.edit(r.Board) && l.delete(r.Board)
 	} else {
-		ok = l.make(&r) && l.fill(r.Board) && (r.Schedule == "" || l.keep(r.Board) && l.unrank(r.Board)) &&
-			l.delete(r.Board)
+		ok = l.make(&r) && l.fill(r.Board)
+		if ok && r.Schedule != "" {
+			ok = l.keep(r.Board) && l.unrank(r.Board)
+		}
+		ok = ok && l.delete(r.Board)
 	}
 	if !ok {
 		l.name++
@@ -61,8 +64,7 @@ func (l *boardCycle) make(r *leaderboard.CreateRequest) bool {
 func (l *boardCycle) fill(board string) bool {
 	n := 1 + l.rand.IntN(ownersPerBoard)
 	for i := range n {
-		a, fate := l.write(leaderboard.KindSubmit,
-			&leaderboard.SubmitRequest{Board: board, Owner: ownerID(i), Score: int64(100 - i)})
+		a, fate := l.submit(board, ownerID(i), int64(100-i))
 		if fate != done {
 			return false
 		}
@@ -81,6 +83,14 @@ func (l *boardCycle) fill(board string) bool {
 	}
 	l.w.failIf(!right, "board %q has %+v, %v: wanted are the first %d owners, once", board, page, err, n)
 	return true
+}
+
+// submit sends a score with either of the two requests that follow the same rules.
+func (l *boardCycle) submit(board string, owner grid.ID, score int64) (answer, fate) {
+	if l.rand.IntN(2) == 0 {
+		return l.write(leaderboard.KindSubmit, &leaderboard.SubmitRequest{Board: board, Owner: owner, Score: score})
+	}
+	return l.write(leaderboard.KindSubmitRecord, &leaderboard.WriteRequest{Board: board, Owner: owner, Score: score})
 }
 
 // keep changes how long the board keeps its periods, and reads the setting back.

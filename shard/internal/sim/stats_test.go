@@ -88,9 +88,6 @@ var minimums = map[string]int{
 	"tables that ended as stopped":           50,
 }
 
-// notSimulated lists the requests that no player sends yet. Only the boards' model test covers them, without faults.
-var notSimulated = []string{"board.release", "board.submit_record", "tournament.submit"}
-
 const (
 	// faultsMin is how often each fault must be injected per hundred seeds.
 	faultsMin = 5
@@ -138,11 +135,7 @@ func (s stats) exercised(t *testing.T, seeds int) {
 		check(f.name, faultsMin)
 	}
 	for _, o := range slot.Ops(new(grid.Services)) {
-		runsInSlot := o.Serve == nil && o.Commit == nil
-		switch isListed := slices.Contains(notSimulated, o.Name); {
-		case isListed && s[o.Name] > 0:
-			t.Errorf("remove %s from notSimulated", o.Name)
-		case runsInSlot && !isListed:
+		if runsInSlot := o.Serve == nil && o.Commit == nil; runsInSlot {
 			check(o.Name, requestsMin)
 		}
 	}

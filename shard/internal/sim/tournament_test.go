@@ -3,6 +3,7 @@ package sim
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/leaderboard"
@@ -27,11 +28,18 @@ func (p *player) enterCup() {
 		p.lookAtCup()
 	case 1:
 		asServer(leaderboard.KindWithdraw, &leaderboard.RemoveRequest{Board: cup.Board, Owner: p.user})
+		// The last round may still wait for its callbacks, whose receipts then race with the release.
+		lastRound := time.Now().Truncate(time.Minute).Unix()
+		asServer(leaderboard.KindRelease, &leaderboard.ReleaseRequest{Board: cup.Board, Period: lastRound})
 		p.lookAtCup()
 	default:
 		asServer(leaderboard.KindCreate, &cup)
 		p.write(leaderboard.KindJoin, &leaderboard.JoinRequest{Board: cup.Board})
-		a, fate := p.write(leaderboard.KindAttempt, &leaderboard.WriteRequest{Board: cup.Board, Score: 1})
+		attempt := leaderboard.KindAttempt
+		if p.rand.IntN(2) == 0 {
+			attempt = leaderboard.KindSubmitAttempt
+		}
+		a, fate := p.write(attempt, &leaderboard.WriteRequest{Board: cup.Board, Score: 1})
 		if fate != done || a.status != 0 {
 			return
 		}

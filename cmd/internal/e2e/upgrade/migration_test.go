@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -171,9 +172,10 @@ func migrationOfKilledCluster(t *testing.T, pg *postgres.Local) {
 	for _, step := range []string{"saving a backup", "saved a backup", "raised the feature level"} {
 		ctx, kill := context.WithCancel(t.Context())
 		var starting sync.WaitGroup
-		starting.Go(func() { _ = c.StartTogether(ctx) })
+		var serves atomic.Bool // an earlier start has passed this step just before its kill
+		starting.Go(func() { serves.Store(c.StartTogether(ctx) == nil) })
 		program.Eventually(t, "a node has logged "+step, func() bool {
-			return slices.ContainsFunc(c.Nodes, func(n *process.Node) bool {
+			return serves.Load() || slices.ContainsFunc(c.Nodes, func(n *process.Node) bool {
 				return strings.Contains(n.LogTail(), step)
 			})
 		})
@@ -278,6 +280,8 @@ func TestUnfinalisedRelease(t *testing.T) {
 func TestOlderRelease(t *testing.T) {
 	t.Parallel()
 	const level = program.LastRelease - 1
+	// By this time the new nodes have declared the old one dead, which must not start the migration.
+	const pastDeadAfter = 25 * time.Second
 	old := olderRelease(t, level)
 	t.Run("cannot join", func(t *testing.T) {
 		c := program.StartCluster(t, program.Options{Nodes: 1})
@@ -301,14 +305,13 @@ func TestOlderRelease(t *testing.T) {
 			n.Use(program.Path(t))
 			go func() { started <- n.Start(t.Context()) }()
 		}
-		program.Eventually(t, "the old node is declared dead", func() bool {
-			nodes, _ := c.Nodes[0].Admin(t.Context(), "nodes", "-o", "json")
-			return strings.Contains(string(nodes), `"dead"`)
+		program.Eventually(t, "a new node reports the migration", func() bool {
+			return strings.Contains(c.Nodes[0].LogTail(), `"feature_level"`)
 		})
 		select {
 		case err := <-started:
 			t.Fatalf("a node has not waited for the old one: %v", err)
-		case <-time.After(3 * time.Second):
+		case <-time.After(pastDeadAfter):
 		}
 		if files := backupsOf(c); len(files) > 0 {
 			t.Fatalf("the migration has begun: %v", files)
