@@ -20,8 +20,9 @@ import (
 type partialPage struct {
 	first, last uint64   // the numbers of the channel's oldest and newest message
 	from, to    uint64   // the message numbers to read from the archive
-	amended     [][]byte `codec:"rows"` // pending edits to apply to the archived messages
-	rows        [][]byte `codec:"rows"` // the page's newer messages, which were in memory
+	amended     [][]byte `codec:"rows"`      // pending edits to apply to the archived messages
+	rows        [][]byte `codec:"rows"`      // the page's newer messages, which were in memory
+	change      uint64   `codec:"omitempty"` // the channel's latest revision
 }
 
 // readRows reads an array of encoded messages, without copying or validating them.
@@ -59,7 +60,7 @@ func (c completer) history(body, partial, out []byte) ([]byte, error) {
 	if err != nil {
 		return out, fault.Of(err)
 	}
-	return appendPage(out, p.first, p.last, rows), nil
+	return appendPage(out, InfoReply{p.first, p.last, p.change}, rows), nil
 }
 
 // page returns the messages of a page: the archived ones, followed by the in-memory ones.

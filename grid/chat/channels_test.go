@@ -123,7 +123,7 @@ func TestTailWithoutArchive(t *testing.T) {
 	for range TailMessages + 44 {
 		send(t, c, nil, lobby, "x")
 	}
-	if got := info(t, c, nil, lobby); got != (InfoReply{45, TailMessages + 44}) {
+	if got := info(t, c, nil, lobby); got != (InfoReply{First: 45, Last: TailMessages + 44}) {
 		t.Errorf("short messages: %+v", got)
 	}
 	long := roomKey("long")

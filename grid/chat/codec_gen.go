@@ -11,13 +11,20 @@ import (
 
 // appendPartialPage appends r to b as a msgpack array.
 func appendPartialPage(b []byte, r partialPage) []byte {
-	b = pack.AppendArray(b, 6)
+	n := 6
+	if r.change != 0 {
+		n = 7
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, r.first)
 	b = pack.AppendUint(b, r.last)
 	b = pack.AppendUint(b, r.from)
 	b = pack.AppendUint(b, r.to)
 	b = appendRows(b, r.amended)
 	b = appendRows(b, r.rows)
+	if n > 6 {
+		b = pack.AppendUint(b, r.change)
+	}
 	return b
 }
 
@@ -30,6 +37,10 @@ func decodePartialPage(in *pack.Cursor) (r partialPage, err error) {
 	r.to = in.Uint()
 	r.amended = readRows(in)
 	r.rows = readRows(in)
+	if more >= 1 {
+		more -= 1
+		r.change = in.Uint()
+	}
 	err = in.End(more)
 	return r, err
 }
@@ -721,15 +732,26 @@ func DecodeHistoryReply(in *pack.Cursor) (r HistoryReply, err error) {
 		list = append(list, e)
 	}
 	r.Messages = list
+	if more >= 1 {
+		more -= 1
+		r.Change = in.Uint()
+	}
 	err = in.End(more)
 	return r, err
 }
 
 // appendInfoReply appends r to b as a msgpack array.
 func appendInfoReply(b []byte, r InfoReply) []byte {
-	b = pack.AppendArray(b, 2)
+	n := 2
+	if r.Change != 0 {
+		n = 3
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, r.First)
 	b = pack.AppendUint(b, r.Last)
+	if n > 2 {
+		b = pack.AppendUint(b, r.Change)
+	}
 	return b
 }
 
@@ -738,6 +760,10 @@ func DecodeInfoReply(in *pack.Cursor) (r InfoReply, err error) {
 	more := in.Fields(2)
 	r.First = in.Uint()
 	r.Last = in.Uint()
+	if more >= 1 {
+		more -= 1
+		r.Change = in.Uint()
+	}
 	err = in.End(more)
 	return r, err
 }

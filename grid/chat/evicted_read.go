@@ -21,16 +21,17 @@ func (c completer) info(body, _, out []byte) ([]byte, error) {
 	if err != nil {
 		return out, fault.Of(err)
 	}
-	first, last, err := c.bounds(q.key)
+	info, err := c.bounds(q.key)
 	if err != nil {
 		return out, err
 	}
-	return appendInfoReply(out, InfoReply{first, last}), nil
+	return appendInfoReply(out, info), nil
 }
 
 // evictedPage returns the range of an evicted channel's messages that a history query asks for.
 func (c completer) evictedPage(q *historyQuery) (p partialPage, err error) {
-	p.first, p.last, err = c.bounds(q.key)
+	info, err := c.bounds(q.key)
+	p = partialPage{first: info.First, last: info.Last, change: info.Change}
 	p.from, p.to = max(p.first, 1), p.last
 	if !q.backward {
 		p.from = max(p.from, q.from)
@@ -40,11 +41,11 @@ func (c completer) evictedPage(q *historyQuery) (p partialPage, err error) {
 	return p, err
 }
 
-// bounds returns the numbers of a channel's oldest and newest archived messages, or zeros.
-func (c completer) bounds(key []byte) (first, last uint64, err error) {
+// bounds describes a channel's archived messages. The reply is zero if there are none.
+func (c completer) bounds(key []byte) (InfoReply, error) {
 	from, ok := c.archive.(ChannelReader)
 	if !ok {
-		return 0, 0, grid.ErrEvicted
+		return InfoReply{}, grid.ErrEvicted
 	}
 	ctx := context.Background()
 	if c.clock != nil {
@@ -55,11 +56,11 @@ func (c completer) bounds(key []byte) (first, last uint64, err error) {
 	s, err := from.Channel(ctx, string(key), 1)
 	switch {
 	case err != nil && ctx.Err() != nil:
-		return 0, 0, grid.ErrEvicted
+		return InfoReply{}, grid.ErrEvicted
 	case err != nil:
-		return 0, 0, errArchiveRead(err)
+		return InfoReply{}, errArchiveRead(err)
 	case len(s.Newest) == 0:
-		return 0, 0, nil
+		return InfoReply{}, nil
 	}
-	return s.Oldest, seqOf(s.Newest[0]), nil
+	return InfoReply{s.Oldest, seqOf(s.Newest[0]), s.Changes}, nil
 }

@@ -266,7 +266,7 @@ func (w *world) read(t *rapid.T, key string) {
 	}
 	if x := w.lists[key]; x != nil {
 		s, _ := a.(*memArchive)
-		p.last, p.seqs = InfoReply{x.lowest(a != nil), x.last()}, x.page(&p.r, s)
+		p.last, p.seqs = InfoReply{x.lowest(a != nil), x.last(), x.changes}, x.page(&p.r, s)
 		for _, seq := range p.seqs {
 			// Expect a message's latest edit only if that edit cannot have been lost. While archiving is off, an edited
 			// message may be dropped from memory without being archived.
@@ -293,7 +293,7 @@ func (w *world) complete(t *rapid.T) {
 	p := w.pages[0]
 	w.pages = w.pages[1:]
 	got, err := end(p.read, DecodeHistoryReply)
-	same(t, "history", InfoReply{got.First, got.Last}, p.last, err, fault.OK)
+	same(t, "history", InfoReply{got.First, got.Last, got.Change}, p.last, err, fault.OK)
 	sum, whole := 0, 0 // page size in bytes, as received and before shadow ban filtering
 	seqs := p.seqs
 	if missing := len(seqs) - len(got.Messages); missing > 0 && p.r.Backward {

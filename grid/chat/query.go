@@ -56,7 +56,7 @@ func (c *Channels) info(body, out []byte) ([]byte, error) {
 	}
 	var r InfoReply
 	if x, ok := c.byKey.Get(pack.View(q.key)); ok {
-		r = InfoReply{x.oldestOf(q.archive), x.last}
+		r = InfoReply{x.oldestOf(q.archive), x.last, x.changes}
 	}
 	return appendInfoReply(out, r), nil
 }
@@ -82,7 +82,7 @@ func (c *Channels) history(body, out []byte) ([]byte, error) {
 		return append(out, evictedReply...), grid.ErrPartial
 	}
 	if !ok {
-		return appendPage(out, 0, 0, nil), nil
+		return appendPage(out, InfoReply{}, nil), nil
 	}
 	first, oldest := x.first(), x.oldestOf(q.archive)
 	var rows [][]byte
@@ -105,9 +105,9 @@ func (c *Channels) history(body, out []byte) ([]byte, error) {
 		return out, fault.Of(err)
 	}
 	if below.From == 0 || below.From > below.To {
-		return appendPage(out, oldest, x.last, rows), nil
+		return appendPage(out, InfoReply{oldest, x.last, x.changes}, rows), nil
 	}
-	p := partialPage{oldest, x.last, below.From, below.To, x.amendedIn(below), rows}
+	p := partialPage{oldest, x.last, below.From, below.To, x.amendedIn(below), rows, x.changes}
 	return appendPartialPage(out, p), grid.ErrPartial
 }
 
@@ -144,9 +144,19 @@ func (x *channel) before(seq uint64, limit int) [][]byte {
 }
 
 // appendPage appends a HistoryReply.
-func appendPage(out []byte, first, last uint64, rows [][]byte) []byte {
-	out = pack.AppendUint(pack.AppendUint(pack.AppendArray(out, 3), first), last)
-	return appendRows(out, rows)
+func appendPage(out []byte, of InfoReply, rows [][]byte) []byte {
+	fields := 3
+	if of.Change != 0 {
+		fields++
+	}
+	out = pack.AppendArray(out, fields)
+	out = pack.AppendUint(out, of.First)
+	out = pack.AppendUint(out, of.Last)
+	out = appendRows(out, rows)
+	if of.Change != 0 {
+		out = pack.AppendUint(out, of.Change)
+	}
+	return out
 }
 
 func appendRows(out []byte, rows [][]byte) []byte {

@@ -15,7 +15,8 @@ import (
 // Pass the reply to Page. If Fetch returns the same number twice, the page made no progress, so
 // wait briefly before retrying.
 //
-// Lost pushes of updates and removals are not detected. Only rereading the message reveals them.
+// After lost pushes, it also finds the edits and removals of the last TailMessages that it has
+// delivered, and Page returns them.
 //
 // Create a Reader with NewReader. It buffers at most AheadMessagesMax messages, and is not safe for
 // concurrent use.
@@ -30,7 +31,9 @@ type Reader struct {
 	maybeMore bool    // the channel may have newer messages than the reader knows of
 	reading   bool    // a history read requested by Fetch is in progress
 
-	seen revisions
+	seen    revisions
+	changes uint64 // no edit or removal up to this revision is missing
+	reread  reread
 
 	sent       int64 // when the last delivered message was sent, or 0 if unknown
 	restoredAt int64 // when the server was restored from a backup, as passed to Connected
@@ -61,7 +64,10 @@ func (r *Reader) Last() uint64 { return r.next - 1 }
 // Missed tells the reader that pushes may have been lost. Call it when the server reports lost
 // pushes, or when the session resumes. Also call it after joining a stream if the latest message
 // number is unknown.
-func (r *Reader) Missed() { r.maybeMore = true }
+func (r *Reader) Missed() {
+	r.maybeMore = true
+	r.reread = reread{} // the pages that it has read may be outdated now
+}
 
 // At tells the reader the channel's latest message number. The server reports that number in an
 // AtEvent and when the client joins the stream. Later messages are expected as pushes.
@@ -74,7 +80,8 @@ func (r *Reader) At(last uint64) {
 // Lost cancels the history read that Fetch asked for. Call it when the history request fails or the
 // connection closes. The reader assumes that pushes were lost too.
 func (r *Reader) Lost() {
-	r.maybeMore, r.reading = true, false
+	r.Missed()
+	r.reading = false
 	// Restart the check for a server restore, so that a late reply to the cancelled read is
 	// ignored.
 	r.resync = resync{pending: r.resync.pending}
@@ -94,6 +101,13 @@ func (r *Reader) Push(m Message) {
 // message was already delivered and this revision is new. The caller should then deliver the change
 // immediately. If m.Time is zero, the caller should apply only m.Content and m.Removed.
 func (r *Reader) Changed(m Message) bool {
+	if m.Revision == r.changes+1 {
+		r.changes++
+	}
+	return r.change(m)
+}
+
+func (r *Reader) change(m Message) bool {
 	switch {
 	case m.Seq == 0 || m.Seq >= seqEnd:
 		return false
@@ -112,31 +126,33 @@ func (r *Reader) Changed(m Message) bool {
 // no message is missing, if a read is already in progress, or if many buffered messages are still
 // undelivered. The read remains in progress until Page or Lost is called.
 func (r *Reader) Fetch() (from uint64, ok bool) {
-	if r.reading || !r.maybeMore && r.known < r.contiguous ||
-		r.find(r.contiguous) > AheadMessagesMax/2 {
+	isBehind := r.maybeMore || r.known >= r.contiguous || r.reread.from != 0
+	if r.reading || !isBehind || r.find(r.contiguous) > AheadMessagesMax/2 {
 		return 0, false
 	}
 	r.reading, r.maybeMore = true, false
 	if r.resync.pending {
 		return r.resyncFrom(), true
 	}
-	return r.contiguous, true
+	return cmp.Or(r.reread.from, r.contiguous), true
 }
 
 // Page gives the reader the reply to a forward history request. The from argument is the message
-// number at which the request started.
-func (r *Reader) Page(from uint64, page *HistoryReply) {
+// number at which the request started. It returns the delivered messages that have changed
+// unnoticed, which the caller should deliver immediately.
+func (r *Reader) Page(from uint64, page *HistoryReply) (changed []Message) {
 	r.reading = false
 	if r.resync.pending && (from == 0 || from != r.resync.from) {
-		return // the page was requested on an earlier connection
+		return nil // the page was requested on an earlier connection
 	}
 	if page.Last < seqEnd {
 		r.known = max(r.known, page.Last)
 	}
 	if r.resync.pending && !r.resyncPage(page) {
 		r.maybeMore = true
-		return
+		return nil
 	}
+	changed = r.findChanges(from, page)
 	at := from
 	for i := range page.Messages {
 		m := &page.Messages[i]
@@ -160,6 +176,7 @@ func (r *Reader) Page(from uint64, page *HistoryReply) {
 		r.completeTo(page.Last + 1)
 	}
 	r.advance()
+	return changed
 }
 
 // Next returns the next message to deliver. Its second result is the number of preceding messages
@@ -239,42 +256,4 @@ func (r *Reader) advance() {
 func (r *Reader) completeTo(end uint64) {
 	r.ahead = slices.DeleteFunc(r.ahead, func(a ahead) bool { return a.amendment && a.Seq < end })
 	r.contiguous = end
-}
-
-// revisionsMax is the number of messages for which a Reader remembers the last delivered edit.
-const revisionsMax = 64
-
-// revisions remembers which message edits were delivered. This prevents delivering an edit twice,
-// or after a later edit of the same message. At most revisionsMax edits are remembered. Once that
-// limit is reached, an edit older than all of them is assumed to have been delivered.
-type revisions struct {
-	latest []revised // each message's latest delivered revision, oldest first
-}
-
-type revised struct{ seq, number uint64 }
-
-// add records a revision of message seq, and reports whether the revision is new and should be
-// delivered. It returns false for revision 0, which means that the message was never edited.
-func (r *revisions) add(seq, number uint64) bool {
-	if number == 0 {
-		return false
-	}
-	if i := slices.IndexFunc(r.latest, func(x revised) bool { return x.seq == seq }); i >= 0 {
-		if number <= r.latest[i].number {
-			return false
-		}
-		r.latest = slices.Delete(r.latest, i, i+1)
-	}
-	if len(r.latest) == revisionsMax {
-		if number < r.latest[0].number {
-			return false // older than every remembered edit, so assume that it was delivered
-		}
-		r.latest = slices.Delete(r.latest, 0, 1)
-	}
-	i := len(r.latest)
-	for i > 0 && r.latest[i-1].number > number {
-		i--
-	}
-	r.latest = slices.Insert(r.latest, i, revised{seq, number})
-	return true
 }

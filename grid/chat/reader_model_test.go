@@ -14,7 +14,8 @@ import (
 )
 
 // TestReaderOnALossyNetwork checks that a Reader delivers every stored message once and in order. The test loses,
-// duplicates and reorders pushes. It also drops connections and restores the server to earlier states.
+// duplicates and reorders pushes. It also drops connections and restores the server to earlier states. In the end, the
+// client must show the latest text of each recent message.
 func TestReaderOnALossyNetwork(t *testing.T) { rapid.Check(t, follow) }
 
 func follow(t *rapid.T) {
@@ -29,7 +30,7 @@ func follow(t *rapid.T) {
 	if w.quiet = rapid.Bool().Draw(t, "quiet"); w.quiet {
 		w.read() // complete the history read that every new reader starts with
 		w.serve(t)
-		w.answer()
+		w.answer(t)
 	}
 	for range rapid.SampledFrom([]int{3, 30, 150}).Draw(t, "steps") {
 		w.step(t)
@@ -48,6 +49,8 @@ type wire struct {
 	lossy      bool // pushes of edits can be lost, not only pushes of new messages
 	quiet      bool // disables random loss: the client misses pushes only while it is absent
 	absent     bool // the client is off the stream and receives no pushes
+	restored   bool // the server has gone back, and may have lost edits that the client has seen
+	cameBack   bool // the client has replaced its reader
 
 	pushes  []push
 	request *HistoryRequest
@@ -105,8 +108,8 @@ func (w *wire) step(t *rapid.T) {
 	case "enter":
 		w.enter()
 	case "change":
-		if w.absent {
-			return // make no edits while the client is off the stream: it would never see them
+		if w.absent && !w.lossy {
+			return // an edit while the client is off the stream is a lost one
 		}
 		seq := rapid.Uint64Range(0, uint64(len(w.versions))).Draw(t, "seq")
 		if rapid.Bool().Draw(t, "remove") {
@@ -130,7 +133,7 @@ func (w *wire) step(t *rapid.T) {
 	case "serve":
 		w.serve(t)
 	case "answer":
-		w.answer()
+		w.answer(t)
 	case "next":
 		w.next(t, rapid.IntRange(1, 200).Draw(t, "deliveries"))
 	case "cut":
@@ -150,6 +153,7 @@ func (w *wire) step(t *rapid.T) {
 		}
 	case "come back":
 		if w.lossy && !w.quiet && w.last > 0 {
+			w.cameBack = true
 			w.reader = NewReader(w.last)
 			w.reader.Sent(w.has[w.last].Time)
 			w.reader.Connected(w.restoredAt)
@@ -162,6 +166,7 @@ func (w *wire) step(t *rapid.T) {
 // restore, as happens when its files are simply copied back. A history page that was read before the restore may still
 // arrive afterwards.
 func (w *wire) restore(t *rapid.T) {
+	w.restored = true
 	w.content = *w.backup.copied(t)
 	for seq, m := range w.has {
 		m.Revision = 0 // forget the revision, because a restored server reuses revision numbers
@@ -219,8 +224,8 @@ func (w *wire) apply(t *rapid.T, kind grid.Kind, r request) {
 // enter makes the client join the stream, and queues a push with the latest message number.
 func (w *wire) enter() {
 	w.absent = false
-	last, _ := w.channels.Last([]byte(lobby))
-	w.pushes = append(w.pushes, push{KindAt, Message{Seq: last}})
+	last, change := w.channels.Last([]byte(lobby))
+	w.pushes = append(w.pushes, push{KindAt, Message{Seq: last, Revision: change}})
 }
 
 // lose replaces a queued push with a notice that pushes were lost.
@@ -248,20 +253,26 @@ func (w *wire) arrive(t *rapid.T, p push) {
 		w.reader.Missed()
 	case KindAt:
 		w.reader.At(m.Seq)
+		w.reader.ChangedAt(m.Revision)
 	case KindMessage:
 		w.reader.Push(m)
 	case KindChanged:
-		if !w.reader.Changed(m) {
-			return
+		if w.reader.Changed(m) {
+			w.showChange(t, m)
 		}
-		old, shown := w.has[m.Seq]
-		if m.Seq > w.last || shown && m.Revision <= old.Revision {
-			t.Fatalf("revision %d of message %d is news, after %d of %d", m.Revision, m.Seq, old.Revision, w.last)
-		}
-		if shown {
-			old.revise(&m)
-			w.has[m.Seq] = old
-		}
+	}
+}
+
+// showChange applies a change that the reader has reported. A new reader may repeat the changes of an earlier one.
+func (w *wire) showChange(t *rapid.T, m Message) {
+	old, shown := w.has[m.Seq]
+	isRepeated := shown && m.Revision <= old.Revision
+	if m.Seq > w.last || isRepeated && !w.cameBack {
+		t.Fatalf("revision %d of message %d is news, after %d of %d", m.Revision, m.Seq, old.Revision, w.last)
+	}
+	if shown {
+		old.revise(&m)
+		w.has[m.Seq] = old
 	}
 }
 
@@ -286,9 +297,14 @@ func (w *wire) serve(t *rapid.T) {
 	w.page = &page
 }
 
-func (w *wire) answer() {
+func (w *wire) answer(t *rapid.T) {
 	if w.page != nil {
-		w.reader.Page(w.request.From, w.page)
+		if kept, reset := w.reader.Reset(); reset {
+			w.forget(t, kept)
+		}
+		for _, m := range w.reader.Page(w.request.From, w.page) {
+			w.showChange(t, m)
+		}
 		w.request, w.page = nil, nil
 	}
 }
@@ -338,7 +354,7 @@ func (w *wire) forget(t *rapid.T, kept uint64) {
 // heal delivers all pushes, and serves reads until the client has caught up.
 func (w *wire) heal(t *rapid.T) {
 	w.serve(t)
-	w.answer()
+	w.answer(t)
 	if w.absent {
 		w.enter()
 	}
@@ -350,7 +366,7 @@ func (w *wire) heal(t *rapid.T) {
 		w.next(t, 1000)
 		w.read()
 		w.serve(t)
-		w.answer()
+		w.answer(t)
 	}
 	w.next(t, 1000)
 	if from, ok := w.reader.Fetch(); ok {
@@ -368,10 +384,13 @@ func (w *wire) compare(t *rapid.T) {
 	}
 	for seq, versions := range w.versions {
 		m, shown := w.has[seq]
+		isStored := w.archive != nil || seq >= info.First
+		isRecent := seq+TailMessages > w.last
+		mustBeCurrent := !w.lossy || !w.restored && isStored && isRecent
 		switch {
 		case !shown && !w.given[versions[0].Time] && (w.archive != nil || seq >= info.First && !w.passed):
 			t.Fatalf("message %d was not delivered", seq)
-		case shown && !w.lossy && !w.void[seq] && m != versions[len(versions)-1]:
+		case shown && mustBeCurrent && !w.void[seq] && m != versions[len(versions)-1]:
 			t.Fatalf("message %d is shown as %+v, and is %+v", seq, m, versions[len(versions)-1])
 		}
 	}
@@ -397,7 +416,7 @@ func FuzzReader(f *testing.F) {
 					revisions[m.Seq] = max(revisions[m.Seq], m.Revision)
 				}
 			case 2:
-				page := HistoryReply{First: uint64(in.byte()), Last: in.seq()}
+				page := HistoryReply{First: uint64(in.byte()), Last: in.seq(), Change: uint64(in.byte() % 16)}
 				for range in.byte() % 8 {
 					page.Messages = append(page.Messages, in.message())
 				}
@@ -423,7 +442,7 @@ func FuzzReader(f *testing.F) {
 			case 5:
 				r.Lost()
 			case 6:
-				if from, ok := r.Fetch(); ok && from <= last && !r.resync.pending {
+				if from, ok := r.Fetch(); ok && from <= last && !r.resync.pending && from != r.reread.from {
 					t.Fatalf("asks for %d, and has %d", from, last)
 				}
 			case 8:

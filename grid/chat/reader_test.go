@@ -176,18 +176,19 @@ func TestReaderReportsChangesOfDelivered(t *testing.T) {
 
 // TestReaderRemembersRevisions checks that no message edit is delivered twice, however old the edit is.
 func TestReaderRemembersRevisions(t *testing.T) {
+	const messages = revisionsMax + 36
 	var seen revisions
 	for i := range uint64(3 * revisionsMax) {
-		if !seen.add(i%100+1, i+1) {
+		if !seen.add(i%messages+1, i+1) {
 			t.Fatalf("change %d was not delivered", i+1)
 		}
 	}
 	for i := range uint64(3 * revisionsMax) {
-		if seen.add(i%100+1, i+1) {
+		if seen.add(i%messages+1, i+1) {
 			t.Fatalf("change %d was delivered twice", i+1)
 		}
 	}
-	if len(seen.latest) > revisionsMax || seen.add(1000, 2) || !seen.add(1, 1000) {
+	if len(seen.latest) > revisionsMax || seen.add(10_000, 2) || !seen.add(1, 10_000) {
 		t.Errorf("%d are remembered", len(seen.latest))
 	}
 }

@@ -41,7 +41,7 @@ func TestRecover(t *testing.T) {
 		t.Fatal(err)
 	}
 	gridtest.Recode(t, Decode, fresh)
-	if got := info(t, fresh, s, lobby); got != (InfoReply{1, 4}) {
+	if got := info(t, fresh, s, lobby); got.First != 1 || got.Last != 4 {
 		t.Errorf("a room that was made has %+v", got)
 	}
 }

@@ -15,8 +15,8 @@ type ChangeReply struct {
 	Revision uint64 // the message's current revision
 }
 
-// HistoryReply is a page of messages. Encoding: [first, last, [message, …]]. If the page skips a
-// message number, that message is no longer stored.
+// HistoryReply is a page of messages. If the page skips a message number, that message is no longer
+// stored.
 //
 //codec:generate decode=DecodeHistoryReply
 type HistoryReply struct {
@@ -24,6 +24,8 @@ type HistoryReply struct {
 	Last  uint64 // the number of the channel's latest message
 	// Messages are in ascending order, even for a backward request.
 	Messages []Message `codec:"message,cap=HistoryMessagesMax"`
+	// Change is the revision of the channel's latest edit or removal, or 0.
+	Change uint64 `codec:"omitempty"`
 }
 
 // InfoReply has the numbers of a channel's oldest stored message and latest message.
@@ -31,4 +33,6 @@ type HistoryReply struct {
 //codec:generate append=appendInfoReply decode=DecodeInfoReply
 type InfoReply struct {
 	First, Last uint64
+	// Change is the revision of the channel's latest edit or removal, or 0.
+	Change uint64 `codec:"omitempty"`
 }

@@ -45,9 +45,9 @@ func TestGoldenReplies(t *testing.T) {
 	}{
 		"send":   {hexed("93", "cd012c", "07", "c0"), boxed(DecodeSendReply), SendReply{300, 7}},
 		"change": {hexed("92", "05", "c0"), boxed(DecodeChangeReply), ChangeReply{5}},
-		"info":   {hexed("93", "01", "05", "c0"), boxed(DecodeInfoReply), InfoReply{1, 5}},
-		"history": {hexed("94", "01", "cd012d", "92", message, removed, "c0"), boxed(DecodeHistoryReply),
-			HistoryReply{1, 301, []Message{goldenMessage, gone}}},
+		"info":   {hexed("94", "01", "05", "03", "c0"), boxed(DecodeInfoReply), InfoReply{1, 5, 3}},
+		"history": {hexed("95", "01", "cd012d", "92", message, removed, "03", "c0"), boxed(DecodeHistoryReply),
+			HistoryReply{1, 301, []Message{goldenMessage, gone}, 3}},
 		"message": {hexed("93", goldenRoom, message, "c0"), boxed(DecodeMessageEvent),
 			MessageEvent{lobby, goldenMessage}},
 		"at": {hexed("95", goldenRoom, "07", "02", "c3", "c0"), boxed(DecodeAtEvent), AtEvent{lobby, 7, 2, true}},

@@ -150,7 +150,9 @@ func (s *Stream) read(ctx context.Context, from uint64) error {
 	}
 	s.client.mu.Lock()
 	defer s.client.mu.Unlock()
-	s.follow.reader.Page(from, &page)
+	for _, m := range s.follow.reader.Page(from, &page) {
+		s.enqueue(Event{Kind: MessageChanged, Message: m})
+	}
 	return nil
 }
 
@@ -230,7 +232,7 @@ func (s *Stream) onPush(f wire.Frame) {
 		}
 	case chat.KindAt:
 		if e, err := chat.DecodeAtEvent(&in); err == nil {
-			s.onLast(e.Last)
+			s.onAt(&e)
 		}
 	case chat.KindMessage, chat.KindChanged:
 		if e, err := chat.DecodeMessageEvent(&in); err == nil && s.follow != nil {
@@ -241,21 +243,25 @@ func (s *Stream) onPush(f wire.Frame) {
 	}
 }
 
-// onEntered handles a join confirmation. It records the stream's latest message number, because
-// only later messages will be pushed. The caller holds mu.
+// onEntered handles a join confirmation. Only later messages and changes will be pushed. The caller
+// holds mu.
 func (s *Stream) onEntered(e *presence.EnteredEvent) {
-	if e.HasLast && e.Since == 0 {
-		s.onLast(e.Last)
-		s.requestView()
-	} else {
+	if !e.HasLast || e.Since != 0 {
 		s.pushesLost()
+		return
 	}
+	if s.follow != nil && s.follow.reader != nil {
+		s.follow.reader.Missed()
+		s.signal()
+	}
+	s.requestView()
 }
 
-// onLast passes the stream's latest message number to the chat reader. The caller holds mu.
-func (s *Stream) onLast(last uint64) {
+// onAt passes the room's latest message number and revision to its reader. The caller holds mu.
+func (s *Stream) onAt(e *chat.AtEvent) {
 	if s.follow != nil && s.follow.reader != nil {
-		s.follow.reader.At(last)
+		s.follow.reader.At(e.Last)
+		s.follow.reader.ChangedAt(e.Change)
 		s.signal()
 	}
 }

@@ -97,8 +97,9 @@ func (c *Client) join(ctx context.Context, key string, o JoinOptions) (*Room, er
 	if err != nil {
 		return nil, err
 	}
+	var info chat.InfoReply
 	if !o.FromStart {
-		info, err := do(ctx, c, &chat.Info, &chat.InfoRequest{Key: s.key})
+		info, err = do(ctx, c, &chat.Info, &chat.InfoRequest{Key: s.key})
 		if err != nil {
 			c.abandonStream(s, err)
 			return nil, err
@@ -108,6 +109,7 @@ func (c *Client) join(ctx context.Context, key string, o JoinOptions) (*Room, er
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	f.reader = chat.NewReader(o.After)
+	f.reader.StartAt(info.Change)
 	f.reader.Sent(o.AfterTime)
 	f.reader.Connected(c.mu.setBackAt)
 	s.signal()

@@ -12,10 +12,15 @@ namespace Throng
     {
         /// <summary>The most messages that wait behind a gap. Later ones are fetched again.</summary>
         private const int AheadMax = 512;
+        /// <summary>
+        /// The number of delivered messages that are read again to find the changes whose pushes were lost.
+        /// </summary>
+        public const int Recent = 256;
 
         private readonly Dictionary<long, ChatMessage> _ahead = new();
         private long _known; // the highest seq that is known to exist
         private long _complete; // up to this seq, a message that is not buffered is gone
+        private (long From, long To, long Change)? _reread; // the pass that finds lost changes
 
         public History((long Seq, long Time) position, bool stored) =>
             (Position, Unchecked) = (position, stored && position.Seq > 0);
@@ -27,13 +32,28 @@ namespace Throng
         /// <summary>The position must be compared with the server's messages before anything is delivered.</summary>
         public bool Unchecked { get; private set; }
         /// <summary>True if a page must be fetched. Take all ready messages first.</summary>
-        public bool Behind => Unchecked || Stale || _known > Position.Seq;
+        public bool Behind => Unchecked || Stale || _known > Position.Seq || _reread != null;
+        /// <summary>No edit or removal up to this revision is missing.</summary>
+        public long Changes { get; set; }
+        /// <summary>The seq at which the next page must start.</summary>
+        public long From => Unchecked ? Position.Seq : _reread?.From ?? Position.Seq + 1;
+
+        /// <summary>
+        /// Records that pushes may have been lost, also of changes to the pages that were just read again.
+        /// </summary>
+        public void Missed()
+        {
+            Stale = true;
+            _reread = null;
+        }
 
         /// <summary>Forgets everything but the position, which a rollback may have invalidated too.</summary>
         public void Reconnected()
         {
             _ahead.Clear();
-            (_known, _complete, Stale, Unchecked) = (0, 0, true, Position.Seq > 0);
+            _known = _complete = 0;
+            Unchecked = Position.Seq > 0;
+            Missed();
         }
 
         public void Exists(long seq) => _known = Math.Max(_known, seq);
@@ -60,12 +80,34 @@ namespace Throng
             page.Messages.Count > 0 && page.Messages[0].Seq == Position.Seq && Position.Time != 0 &&
                 page.Messages[0].Time != Position.Time;
 
-        /// <summary>Adds a page that starts no later than the next message.</summary>
-        public void AddPage(ChatHistoryReply page)
+        /// <summary>
+        /// Adds a page that starts no later than the next message, and returns the delivered ones that may have changed.
+        /// </summary>
+        public List<ChatMessage> AddPage(long from, ChatHistoryReply page)
         {
+            var changed = page.Messages.Where(m => m.Seq <= Position.Seq && m.Revision > Changes).ToList();
+            Unchecked = false;
             Exists(page.Last);
             foreach (var message in page.Messages) Add(message, int.MaxValue);
-            (Unchecked, _complete) = (false, page.Messages.Count > 0 ? page.Messages[^1].Seq : page.Last);
+            _complete = page.Messages.Count > 0 ? page.Messages[^1].Seq : page.Last;
+            ContinueReread(from, page);
+            return changed;
+        }
+
+        private void ContinueReread(long from, ChatHistoryReply page)
+        {
+            if (_reread is not { } pass)
+            {
+                if (page.Change > Changes) _reread = (Math.Max(Position.Seq - Recent, 0) + 1, page.Last, page.Change);
+                else Changes = page.Change; // which is lower after a rollback
+            }
+            else if (pass.From == from)
+            {
+                _reread = (_complete + 1, pass.To, pass.Change);
+                if (_complete < pass.To && _complete >= from) return;
+                Changes = pass.Change;
+                _reread = null;
+            }
         }
 
         /// <summary>

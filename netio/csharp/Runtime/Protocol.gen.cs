@@ -559,6 +559,8 @@ namespace Throng
         public long Last { get; internal set; } = 0;
 /// <summary><c>Messages</c> are in ascending order, even for a backward request.</summary>
         public IReadOnlyList<ChatMessage> Messages { get; internal set; } = Array.Empty<ChatMessage>();
+/// <summary><c>Change</c> is the revision of the channel's latest edit or removal, or 0.</summary>
+        public long Change { get; internal set; } = 0;
 
         internal static ChatHistoryReply Decode(Reader r)
         {
@@ -567,7 +569,8 @@ namespace Throng
             v.First = r.Number();
             v.Last = r.Number();
             v.Messages = r.List(static r => global::Throng.ChatMessage.Decode(r));
-            r.Skip(n - 3);
+            if (n > 3) v.Change = r.Number();
+            r.Skip(n - 4);
             return v;
         }
     }
@@ -577,6 +580,8 @@ namespace Throng
     {
         public long First { get; internal set; } = 0;
         public long Last { get; internal set; } = 0;
+/// <summary><c>Change</c> is the revision of the channel's latest edit or removal, or 0.</summary>
+        public long Change { get; internal set; } = 0;
 
         internal static ChatInfoReply Decode(Reader r)
         {
@@ -584,7 +589,8 @@ namespace Throng
             var v = new ChatInfoReply();
             v.First = r.Number();
             v.Last = r.Number();
-            r.Skip(n - 2);
+            if (n > 2) v.Change = r.Number();
+            r.Skip(n - 3);
             return v;
         }
     }

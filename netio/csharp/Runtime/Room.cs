@@ -10,9 +10,6 @@ namespace Throng
     /// <summary>A chat room, a direct chat or a group's chat.</summary>
     public sealed class Room : JoinedStream
     {
-        /// <summary>The number of changed messages whose revisions are remembered, to drop duplicate changes.</summary>
-        private const int RevisionsMax = 256;
-
         private readonly Dictionary<long, long> _revisions = new();
         private readonly Alarm _retry = new();
         private Action<ChatMessage>? _received;
@@ -102,6 +99,7 @@ namespace Throng
             var page = await Read(0, true, 1);
             var seq = Math.Max(Math.Max(page.Last - Options.History, page.First - 1), 0);
             _log = new History((seq, seq == page.Last && page.Messages.Count > 0 ? page.Messages[0].Time : 0), false);
+            _log.Changes = page.Change;
         }
 
         private void PumpLater() => Loop.Post(_ => _ = Pump(), null);
@@ -112,15 +110,15 @@ namespace Throng
             if (_log is not { } log || !Drain(log) || _fetching) return;
             for (_fetching = true; Drain(log) && log.Behind && Present;)
             {
-                var (epoch, position, check) = (Client.Epoch, log.Position, log.Unchecked);
+                var (epoch, from, check) = (Client.Epoch, log.From, log.Unchecked);
                 log.Stale = false;
                 try
                 {
-                    var page = await Read(check ? position.Seq : position.Seq + 1);
+                    var page = await Read(from);
                     if (epoch != Client.Epoch) continue;
                     if (check && log.RolledBack(page)) await Rewind(log, page.Last);
-                    else log.AddPage(page);
-                    if (page.Last > position.Seq || !Drain(log) || log.Stale || !log.Behind) continue;
+                    else log.AddPage(from, page).ForEach(Change);
+                    if (page.Last >= from || !Drain(log) || log.Stale || !log.Behind || log.From != from) continue;
                 }
                 catch (Exception e)
                 {
@@ -168,12 +166,17 @@ namespace Throng
             Loop.Raise(Reset, log.Position.Seq);
         }
 
+        private void Change(ChatMessage message)
+        {
+            if (NoteRevision(message)) Loop.Raise(Changed, message);
+        }
+
         /// <summary>Records a message's revision, and reports whether it is new.</summary>
         private bool NoteRevision(ChatMessage message)
         {
             if (message.Revision <= _revisions.GetValueOrDefault(message.Seq)) return false;
             _revisions[message.Seq] = message.Revision;
-            if (_revisions.Count > RevisionsMax)
+            if (_revisions.Count > History.Recent)
                 _revisions.Remove(_revisions.OrderBy(entry => entry.Value).First().Key);
             return true;
         }
@@ -183,11 +186,26 @@ namespace Throng
             base.Receive(kind, body);
             if (body is ChatSignalEvent signal) _signaled.Raise(signal);
             if (_log == null) return;
-            if (body is ChatAtEvent at) _log.Exists(at.Last);
-            else if (body is PresenceEnteredEvent entered) _log.Exists(entered.Last);
-            else if (body is not ChatMessageEvent { Message: var message }) return;
-            else if (kind != PushKind.ChatChanged || message.Seq > _log.Position.Seq) _log.Add(message);
-            else if (NoteRevision(message)) Loop.Raise(Changed, message);
+            switch (body)
+            {
+                case ChatAtEvent at:
+                    _log.Exists(at.Last);
+                    if (at.Change > _log.Changes) _log.Missed();
+                    break;
+                case PresenceEnteredEvent entered:
+                    _log.Exists(entered.Last);
+                    break;
+                case ChatMessageEvent { Message: var message } when kind == PushKind.ChatChanged:
+                    if (message.Revision == _log.Changes + 1) _log.Changes++;
+                    if (message.Seq > _log.Position.Seq) _log.Add(message);
+                    else Change(message);
+                    break;
+                case ChatMessageEvent { Message: var message }:
+                    _log.Add(message);
+                    break;
+                default:
+                    return;
+            }
             _ = Pump();
         }
 
@@ -201,7 +219,7 @@ namespace Throng
         internal override void Missed()
         {
             base.Missed();
-            if (_log != null) _log.Stale = true;
+            _log?.Missed();
             _retry.Ring();
             PumpLater(); // not while the client is still updating its other streams
         }

@@ -10,16 +10,22 @@ export interface Position {
 /** The most messages that wait behind a gap. Later ones are fetched again. */
 const AHEAD_MAX = 512;
 
+/** The number of delivered messages that are read again to find the changes whose pushes were lost. */
+export const RECENT = 256;
+
 /** Orders a room's messages and finds the gaps, as "Each message once, and in order" in docs/protocol.md specifies. */
 export class History {
   /** Messages may exist that no push has announced. */
   stale = true;
   /** The position must be compared with the server's messages before anything is delivered. */
   unchecked: boolean;
+  /** No edit or removal up to this revision is missing. */
+  changes = 0;
 
   private readonly ahead = new Map<number, ChatMessage>();
   private known = 0; // the highest seq that is known to exist
   private complete = 0; // up to this seq, a message that is not buffered is gone
+  private reread?: { from: number; to: number; change: number }; // the pass that finds lost changes
 
   constructor(
     public position: Position,
@@ -30,14 +36,26 @@ export class History {
 
   /** True if a page must be fetched. Take all ready messages first. */
   get behind(): boolean {
-    return this.unchecked || this.stale || this.known > this.position.seq;
+    return this.unchecked || this.stale || this.known > this.position.seq || this.reread !== undefined;
+  }
+
+  /** The seq at which the next page must start. */
+  get from(): number {
+    if (this.unchecked) return this.position.seq;
+    return this.reread?.from ?? this.position.seq + 1;
+  }
+
+  /** Records that pushes may have been lost, also of changes to the pages that were just read again. */
+  missed(): void {
+    this.stale = true;
+    this.reread = undefined;
   }
 
   /** Forgets everything but the position, which a rollback may have invalidated too. */
   reconnected(): void {
     this.ahead.clear();
     this.known = this.complete = 0;
-    this.stale = true;
+    this.missed();
     this.unchecked = this.position.seq > 0;
   }
 
@@ -65,12 +83,28 @@ export class History {
     return page.last < seq || (first?.seq === seq && time !== 0 && first.time !== time);
   }
 
-  /** Adds a page that starts no later than the next message. */
-  addPage(page: ChatHistoryReply): void {
+  /** Adds a page that starts no later than the next message, and returns the delivered ones that may have changed. */
+  addPage(from: number, page: ChatHistoryReply): ChatMessage[] {
+    const changed = page.messages.filter(({ seq, revision }) => seq <= this.position.seq && revision > this.changes);
     this.unchecked = false;
     this.exists(page.last);
     for (const message of page.messages) this.add(message, Infinity);
     this.complete = page.messages.at(-1)?.seq ?? page.last;
+    this.continueReread(from, page);
+    return changed;
+  }
+
+  private continueReread(from: number, { last, change }: ChatHistoryReply): void {
+    const pass = this.reread;
+    if (!pass) {
+      if (change > this.changes) this.reread = { from: Math.max(this.position.seq - RECENT, 0) + 1, to: last, change };
+      else this.changes = change; // which is lower after a rollback
+    } else if (pass.from === from) {
+      pass.from = this.complete + 1;
+      if (this.complete < pass.to && this.complete >= from) return;
+      this.changes = pass.change;
+      this.reread = undefined;
+    }
   }
 
   /** Returns the next message, the number of messages to skip because they are gone, or undefined. */

@@ -707,6 +707,8 @@ export interface ChatHistoryReply {
   last: number;
   /** `messages` are in ascending order, even for a backward request. */
   messages: ChatMessage[];
+  /** `change` is the revision of the channel's latest edit or removal, or 0. */
+  change: number;
 }
 
 function readChatHistoryReply(r: Reader): ChatHistoryReply {
@@ -715,8 +717,9 @@ function readChatHistoryReply(r: Reader): ChatHistoryReply {
     first: r.number(),
     last: r.number(),
     messages: r.list(() => readChatMessage(r)),
+    change: n <= 3 ? 0 : r.number(),
   };
-  r.skip(n - 3);
+  r.skip(n - 4);
   return value;
 }
 
@@ -747,6 +750,8 @@ function writeChatHistoryRequest(w: Writer, v: ChatHistoryRequest): void {
 export interface ChatInfoReply {
   first: number;
   last: number;
+  /** `change` is the revision of the channel's latest edit or removal, or 0. */
+  change: number;
 }
 
 function readChatInfoReply(r: Reader): ChatInfoReply {
@@ -754,8 +759,9 @@ function readChatInfoReply(r: Reader): ChatInfoReply {
   const value: ChatInfoReply = {
     first: r.number(),
     last: r.number(),
+    change: n <= 2 ? 0 : r.number(),
   };
-  r.skip(n - 2);
+  r.skip(n - 3);
   return value;
 }
 

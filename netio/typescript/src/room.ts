@@ -1,5 +1,5 @@
 import { toError, transient } from "./errors.ts";
-import { History, type Position } from "./history.ts";
+import { History, RECENT, type Position } from "./history.ts";
 import type { CallOptions } from "./operation.ts";
 import type { ChatHistoryReply, ChatMessage, ChatSendReply, ChatSignalEvent, Push } from "./protocol.gen.ts";
 import { Stream, type JoinOptions, type StreamEvents } from "./stream.ts";
@@ -26,9 +26,6 @@ export interface RoomOptions extends JoinOptions {
   /** Start after this position, from an earlier Room. */
   after?: Position;
 }
-
-/** The number of changed messages whose revisions are remembered, to drop duplicate changes. */
-const REVISIONS_MAX = 256;
 
 /** A chat room, a direct chat or a group's chat. */
 export class Room extends Stream<RoomEvents> {
@@ -85,9 +82,10 @@ export class Room extends Stream<RoomEvents> {
   private async start(): Promise<void> {
     const { after, history = 0 } = this.options as RoomOptions;
     if (after) return void (this.log = new History({ ...after }, true));
-    const { first, last, messages } = await this.read(0, true, 1);
+    const { first, last, messages, change } = await this.read(0, true, 1);
     const seq = Math.max(last - history, first - 1, 0);
     this.log = new History({ seq, time: seq === last ? (messages[0]?.time ?? 0) : 0 }, false);
+    this.log.changes = change;
   }
 
   /** Delivers the messages that are ready, and fetches the missing ones. */
@@ -97,14 +95,14 @@ export class Room extends Stream<RoomEvents> {
     this.fetching = true;
     while (this.drain(log) && log.behind && this.present) {
       const { epoch } = this.session;
-      const { position, unchecked } = log;
+      const { from, unchecked } = log;
       log.stale = false;
       try {
-        const page = await this.read(unchecked ? position.seq : position.seq + 1);
+        const page = await this.read(from);
         if (epoch !== this.session.epoch) continue;
         if (unchecked && log.rolledBack(page)) await this.rewind(log, page.last);
-        else log.addPage(page);
-        if (page.last > position.seq || !this.drain(log) || log.stale || !log.behind) continue;
+        else for (const message of log.addPage(from, page)) this.change(message);
+        if (page.last >= from || !this.drain(log) || log.stale || !log.behind || log.from !== from) continue;
       } catch (cause) {
         const error = toError(cause);
         log.stale = true;
@@ -144,12 +142,15 @@ export class Room extends Stream<RoomEvents> {
     this.emit("reset", log.position.seq);
   }
 
+  private change(message: ChatMessage): void {
+    if (this.noteRevision(message)) this.emit("change", message);
+  }
+
   /** Records a message's revision, and reports whether it is new. */
   private noteRevision({ seq, revision }: ChatMessage): boolean {
     if (revision <= (this.revisions.get(seq) ?? 0)) return false;
     this.revisions.delete(seq);
-    if (this.revisions.set(seq, revision).size > REVISIONS_MAX)
-      this.revisions.delete(this.revisions.keys().next().value!);
+    if (this.revisions.set(seq, revision).size > RECENT) this.revisions.delete(this.revisions.keys().next().value!);
     return true;
   }
 
@@ -165,13 +166,27 @@ export class Room extends Stream<RoomEvents> {
     const log = this.log;
     if (push.name === "chat.signal") this.deliver("signal", push.body);
     if (!log) return;
-    if (push.name === "chat.at" || push.name === "presence.entered") log.exists(push.body.last);
-    else if (push.name === "chat.message" || push.name === "chat.changed") {
-      const { message } = push.body;
-      const delivered = push.name === "chat.changed" && message.seq <= log.position.seq;
-      if (!delivered) log.add(message);
-      else if (this.noteRevision(message)) this.emit("change", message);
-    } else return;
+    switch (push.name) {
+      case "chat.at":
+        log.exists(push.body.last);
+        if (push.body.change > log.changes) log.missed();
+        break;
+      case "presence.entered":
+        log.exists(push.body.last);
+        break;
+      case "chat.message":
+        log.add(push.body.message);
+        break;
+      case "chat.changed": {
+        const { message } = push.body;
+        if (message.revision === log.changes + 1) log.changes++;
+        if (message.seq > log.position.seq) log.add(message);
+        else this.change(message);
+        break;
+      }
+      default:
+        return;
+    }
     void this.pump();
   }
 
@@ -185,7 +200,7 @@ export class Room extends Stream<RoomEvents> {
   /** @internal */
   override missed(): void {
     super.missed();
-    if (this.log) this.log.stale = true;
+    this.log?.missed();
     this.retry.ring();
     queueMicrotask(() => void this.pump()); // not while the session is still updating its other streams
   }

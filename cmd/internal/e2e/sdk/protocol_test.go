@@ -28,6 +28,7 @@ func TestMockServer(t *testing.T) {
 		for name, run := range map[string]func(*testing.T, *driver){
 			"newer server": newerServer, "bad frames": badFrames, "random frames": randomFrames,
 			"flow control": flowControl, "goodbyes": goodbyes, "gaps in chat": gapsInChat,
+			"lost edits in chat": lostEditsInChat,
 			"late hello": lateHello, "rejected retry": rejectedRetry,
 		} {
 			t.Run(name, func(t *testing.T) { run(t, d) })
@@ -194,6 +195,7 @@ func rejectedRetry(t *testing.T, d *driver) {
 type mockRoom struct {
 	sync.Mutex
 	first    int
+	change   int // the latest revision
 	messages []list
 }
 
@@ -206,6 +208,15 @@ func (r *mockRoom) add(content string, time int) list {
 	return r.messages[len(r.messages)-1]
 }
 
+// edit changes a message without telling the client.
+func (r *mockRoom) edit(seq int, content string) list {
+	r.Lock()
+	defer r.Unlock()
+	r.change++
+	r.messages[seq-1] = list{seq, r.messages[seq-1][1], r.change, mockUser, mockSession, content}
+	return r.messages[seq-1]
+}
+
 func (r *mockRoom) serve(c *mockConn) {
 	for f := range c.frames {
 		r.Lock()
@@ -216,7 +227,7 @@ func (r *mockRoom) serve(c *mockConn) {
 		case presence.KindList:
 			c.reply(f, 1, list{list{mockSession, mockUser, ""}}, nil)
 		case chat.KindInfo:
-			c.reply(f, r.first, last)
+			c.reply(f, r.first, last, r.change)
 		case chat.KindHistory:
 			from, limit, backward, page := int(q[1].(int64)), min(int(q[2].(int64)), 2), q[3].(bool), list{}
 			if backward && (from == 0 || from > last) {
@@ -227,7 +238,7 @@ func (r *mockRoom) serve(c *mockConn) {
 					page = append(page, r.messages[seq-1])
 				}
 			}
-			c.reply(f, r.first, last, page)
+			c.reply(f, r.first, last, page, r.change)
 		default:
 			c.reply(f, 1, 0, true)
 		}
@@ -268,6 +279,36 @@ func gapsInChat(t *testing.T, d *driver) {
 	go room.serve(m.accept(roomStream))
 	p.sees("reset ", "3")
 	p.sees("message ", append(want, "4 new")...)
+}
+
+// lostEditsInChat checks that each edit since the join arrives once, however the client learns of the lost push.
+func lostEditsInChat(t *testing.T, d *driver) {
+	m, room := newMock(t), &mockRoom{first: 1}
+	room.add("old", 1)
+	room.edit(1, "edited before the join")
+	p, c := m.connect(d, login{})
+	go room.serve(c)
+	p.do("join", "room", "lobby", "")
+	for i, content := range []string{"a", "b", "c", "d", "e"} {
+		c.push(chat.KindMessage, roomStream, room.add(content, 10+i))
+	}
+	p.sees("message ", "2 a", "3 b", "4 c", "5 d", "6 e")
+
+	room.edit(2, "lost")
+	c.push(chat.KindChanged, roomStream, room.edit(3, "pushed"))
+	c.push(wire.KindMissed)
+	want := []string{"3 pushed", "2 lost"}
+	p.sees("change ", want...)
+
+	room.edit(6, "announced")
+	c.push(chat.KindAt, roomStream, 6, 4)
+	want = append(want, "6 announced")
+	p.sees("change ", want...)
+
+	room.edit(4, "offline")
+	c.Close()
+	go room.serve(m.accept(roomStream))
+	p.sees("change ", append(want, "4 offline")...)
 }
 
 // orderOfWrites checks that a retried write is not overtaken by a later one to the same board.

@@ -410,6 +410,8 @@ class ChatHistoryReply:
 	var last: int = 0
 ## [code]messages[/code] are in ascending order, even for a backward request.
 	var messages: Array[ChatMessage] = []
+## [code]change[/code] is the revision of the channel's latest edit or removal, or 0.
+	var change: int = 0
 
 	func _read(r: Reader) -> ChatHistoryReply:
 		var n := r.array(3)
@@ -418,7 +420,9 @@ class ChatHistoryReply:
 		for _i: int in r.array():
 			if not r.problem:
 				messages.append(ChatMessage.new()._read(r))
-		r.skip(n - 3)
+		if n > 3:
+			change = r.number()
+		r.skip(n - 4)
 		return self
 
 
@@ -427,12 +431,16 @@ class ChatInfoReply:
 	extends ThrongResult
 	var first: int = 0
 	var last: int = 0
+## [code]change[/code] is the revision of the channel's latest edit or removal, or 0.
+	var change: int = 0
 
 	func _read(r: Reader) -> ChatInfoReply:
 		var n := r.array(2)
 		first = r.number()
 		last = r.number()
-		r.skip(n - 2)
+		if n > 2:
+			change = r.number()
+		r.skip(n - 3)
 		return self
 
 

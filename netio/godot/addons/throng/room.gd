@@ -18,9 +18,6 @@ signal reset(after: int)
 
 const _History := preload("internal/history.gd")
 
-# The number of changed messages whose revisions are remembered, to drop duplicate changes.
-const _REVISIONS_MAX := 256
-
 var _earlier := 0 # how many earlier messages to start with
 var _log: _History
 var _fetching := false
@@ -67,6 +64,7 @@ func _refresh() -> ThrongError:
 		if newest.error:
 			return newest.error
 		_log = _History.new()
+		_log.changes = newest.change
 		_log.seq = maxi(newest.last - _earlier, maxi(newest.first - 1, 0))
 		if _log.seq == newest.last and newest.messages:
 			_log.time = newest.messages[0].time
@@ -96,18 +94,19 @@ func _drain() -> bool:
 # Reads one page of the missing messages.
 func _fetch() -> void:
 	var epoch := _session.epoch
-	var seq := _log.seq
+	var from := _log.next_page()
 	var unchecked := _log.unchecked
 	_fetching = true
 	_log.stale = false
-	var page := await _read_page(seq if unchecked else seq + 1, 100, false)
+	var page := await _read_page(from, 100, false)
 	if epoch == _session.epoch and not is_closed:
 		var failure := page.error
 		if not failure and unchecked and _log.shows_rollback(page):
 			failure = await _rewind(page.last)
 		elif not failure:
-			_log.add_page(page)
-		await _pause_unless_progress(failure, page.last > seq)
+			for message in _log.add_page(from, page):
+				_change(message)
+		await _pause_unless_progress(failure, page.last >= from or _log.next_page() != from)
 	_fetching = false
 
 
@@ -144,13 +143,18 @@ func _rewind(last: int) -> ThrongError:
 	return null
 
 
+func _change(message: ThrongApi.ChatMessage) -> void:
+	if _note_revision(message):
+		message_changed.emit(message)
+
+
 # Records a message's revision, and returns true if it is new.
 func _note_revision(message: ThrongApi.ChatMessage) -> bool:
 	if message.revision <= _revisions.get(message.seq, 0):
 		return false
 	_revisions.erase(message.seq)
 	_revisions[message.seq] = message.revision
-	if _revisions.size() > _REVISIONS_MAX:
+	if _revisions.size() > _History.RECENT:
 		_revisions.erase(_revisions.keys()[0])
 	return true
 
@@ -162,16 +166,21 @@ func _receive(kind: int, body: ThrongResult) -> void:
 	elif not _log:
 		return
 	elif kind == ThrongApi.Push.CHAT_AT:
-		_log.note_existing((body as ThrongApi.ChatAtEvent).last)
+		var at := body as ThrongApi.ChatAtEvent
+		_log.note_existing(at.last)
+		if at.change > _log.changes:
+			_log.missed()
 	elif kind == ThrongApi.Push.PRESENCE_ENTERED:
 		_log.note_existing((body as ThrongApi.PresenceEnteredEvent).last)
 	elif kind == ThrongApi.Push.CHAT_MESSAGE or kind == ThrongApi.Push.CHAT_CHANGED:
 		var message := (body as ThrongApi.ChatMessageEvent).message
+		if kind == ThrongApi.Push.CHAT_CHANGED and message.revision == _log.changes + 1:
+			_log.changes += 1
 		if kind == ThrongApi.Push.CHAT_MESSAGE or message.seq > _log.seq:
 			_log.add(message)
 			_drain()
-		elif _note_revision(message):
-			message_changed.emit(message)
+		else:
+			_change(message)
 
 
 func _reconnected(present: bool, resumed: bool) -> void:
@@ -185,5 +194,5 @@ func _reconnected(present: bool, resumed: bool) -> void:
 func _missed() -> void:
 	super()
 	if _log:
-		_log.stale = true
+		_log.missed()
 	_retry.ring()
