@@ -2,6 +2,7 @@ package deploy_test
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"os/exec"
 	"reflect"
@@ -77,6 +78,16 @@ func TestChartRestartsPodsOnlyForNewConfiguration(t *testing.T) {
 func TestChartSetsNoPublicURLByDefault(t *testing.T) {
 	if all := strings.ToLower(output(t, helm("template", "game"))); strings.Contains(all, "public_url") {
 		t.Errorf("the default values set public_url:\n%s", all)
+	}
+}
+
+func TestChartTakesTheZoneFromThePod(t *testing.T) {
+	const label = "metadata.labels['topology.kubernetes.io/zone']"
+	for values, want := range map[string]bool{"nodes=5": true, "config.zone=a": false} {
+		pod := fmt.Sprint(render(t, values)["StatefulSet"].Spec.Template.Spec)
+		if got := strings.Contains(pod, "THRONG_ZONE") && strings.Contains(pod, label); got != want {
+			t.Errorf("%s: the pod's label sets the zone: %v, want %v", values, got, want)
+		}
 	}
 }
 

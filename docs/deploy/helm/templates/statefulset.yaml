@@ -57,6 +57,12 @@ spec:
             - name: POD_NAME
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
+            {{- if not (hasKey .Values.config "zone") }}
+            # Kubernetes 1.35 copies this label from the pod's machine. Without it, the zone is empty.
+            - name: THRONG_ZONE
+              valueFrom:
+                fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}
+            {{- end }}
             - name: THRONG_CONFIG
               value: /etc/throng/$(POD_NAME).yaml
             {{- with .Values.publicURL }}
