@@ -134,11 +134,18 @@ func (h *Host) BackupNode(
 	if err != nil {
 		return backup.Node{}, err
 	}
+	goModule, err := h.Setting(GoModuleSetting)
+	if err != nil {
+		return backup.Node{}, err
+	}
 	n := backup.Node{Version: version, Number: restoredNode, Settings: []backup.Setting{
 		{Key: keyIncarnation, Value: encodeNumber(starts)},
 		{Key: TableSetting, Value: t.Append(nil)}, d.Setting()}}
 	if len(gone) > 0 {
 		n.Settings = append(n.Settings, backup.Setting{Key: keyGone, Value: gone.Append(nil)})
+	}
+	if len(goModule) > 0 { // a restored game needs its hooks too
+		n.Settings = append(n.Settings, backup.Setting{Key: GoModuleSetting, Value: goModule})
 	}
 	return n, nil
 }

@@ -16,13 +16,15 @@ import (
 // The keys of the node's settings in the log's database.
 const (
 	keyIncarnation = "incarnation"
-	// TableSetting is the setting that holds a single node's slot table.
+	// TableSetting is the setting that holds the slot table of a backup or a restored node.
 	TableSetting = "slot-table"
 	// DatabaseSetting is the key of a setting that exists if the node's record tables are in a
 	// database. See Database.
 	DatabaseSetting = "database"
 	// RecordsSetting marks a backup that has its database's records. It holds a random ID.
 	RecordsSetting = "database-records"
+	// GoModuleSetting is "1" if the node last served with the game's Go module.
+	GoModuleSetting = "go-module"
 	// keyNoDatabase marks the backup of a node without a database. Old backups, written by commit
 	// 7af55fc2, may have neither this setting nor DatabaseSetting.
 	keyNoDatabase = "no-database"
@@ -195,6 +197,8 @@ func DescribeSetting(key string, value []byte) (string, error) {
 		return "the backup has the database's records", nil
 	case DatabaseSetting:
 		return "the record tables are in a database", nil
+	case GoModuleSetting:
+		return "whether the game last ran with a Go module: " + string(value), nil
 	case TableSetting:
 		t, err := shard.DecodeTable(value)
 		if err != nil {

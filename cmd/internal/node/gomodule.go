@@ -20,6 +20,7 @@ import (
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/shard/cluster"
+	"github.com/thronggrid/throng/shard/host"
 )
 
 // attachGo connects the game's Go module to the node, and returns its program. It returns nil if
@@ -67,11 +68,8 @@ func (n *Node) builds(ctx context.Context) (map[uint32]deploy.Build, []uint32) {
 	return gather[deploy.Build](ctx, n, topicBuild, nil)
 }
 
-// goModuleSetting is "1" in the data directory if the node last served with a Go module.
-const goModuleSetting = "go-module"
-
 var (
-	errGoModuleMissing = errors.New("this node last ran with a Go module and this program has " +
+	errGoModuleMissing = errors.New("this game last ran with a Go module and this program has " +
 		"none, so it would skip the game's hooks: start the binary from 'throng build', or set " +
 		"remove_go_module to run without the module from now on")
 	// If the key could stay set, it would let the next wrong binary start too.
@@ -109,7 +107,7 @@ func (n *Node) checkGoModule(ctx context.Context) error {
 }
 
 func (n *Node) hadGoModule() (bool, error) {
-	stored, err := n.core.Shards.Setting(goModuleSetting)
+	stored, err := n.core.Shards.Setting(host.GoModuleSetting)
 	return string(stored) == "1", err
 }
 
@@ -124,7 +122,7 @@ func (n *Node) noteGoModule() error {
 	if has {
 		value = "1"
 	}
-	return n.core.Shards.PutSetting(goModuleSetting, []byte(value))
+	return n.core.Shards.PutSetting(host.GoModuleSetting, []byte(value))
 }
 
 // describeBuilds adds the nodes' builds to m, with a warning for each node that differs.
