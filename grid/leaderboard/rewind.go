@@ -172,7 +172,8 @@ func (x *board) mergeRecord(p *period, owner *grid.ID) {
 		}
 	}
 	d = mergeDetails(was, d)
-	if (wasTimed || lateTimed) && !isByOwner(r.Stamp) {
+	hasTimes := wasTimed || lateTimed
+	if hasTimes && !isByOwner(r.Stamp) {
 		d.Updated = secondsOf(r.Stamp)
 	} else if d.HasTimes() { // such records break ties by owner id
 		r.Stamp = x.tie(owner)

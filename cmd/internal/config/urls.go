@@ -37,9 +37,11 @@ func checkAuthority(text string) error {
 	if strings.Count(u.Host, ":") > 1 && !strings.HasPrefix(u.Host, "[") {
 		return errors.New("want brackets around an IPv6 address, as in [2001:db8::1]:7400")
 	}
-	hasPort := u.Port() != "" || strings.HasSuffix(u.Host, ":")
-	if port, err := strconv.ParseUint(u.Port(), 10, 16); hasPort && (err != nil || port == 0) {
-		return fmt.Errorf("invalid port %q: use 1 to 65535", u.Port())
+	if u.Port() != "" || strings.HasSuffix(u.Host, ":") {
+		port, err := strconv.ParseUint(u.Port(), 10, 16)
+		if err != nil || port == 0 {
+			return fmt.Errorf("invalid port %q: use 1 to 65535", u.Port())
+		}
 	}
 	return checkDialHost(u.Hostname())
 }

@@ -124,7 +124,8 @@ func (q *CloseRequest) apply(
 		return c, invalid("a closure is planned for %s: to close the game now, set now (--now)",
 			timeOf(c.Starts).Format(time.RFC3339))
 	}
-	if c.Starts == 0 || isPlanned && q.Now {
+	replacesPlan := isPlanned && q.Now
+	if c.Starts == 0 || replacesPlan {
 		c = maintenance.Closure{Grace: grace.Microseconds()}
 	}
 	if q.GraceSeconds != nil {

@@ -351,7 +351,7 @@ func checkDumpedDatabases(t *testing.T, data string) {
 		}
 		out, said := runDump(t, exitFailed, dir)
 		if !strings.Contains(out, "DAMAGED: ") || !strings.Contains(said, "is damaged") ||
-			!strings.Contains(out, "chat_messages") || !strings.Contains(out, "slot-table") {
+			!strings.Contains(out, "chat_messages") || !strings.Contains(out, "incarnation") {
 			t.Errorf("with a byte of %s flipped it says\n%s%s", name, out, said)
 		}
 	}

@@ -205,7 +205,7 @@ func TestLimitedStaff(t *testing.T) {
 	expect(t, statuses(), "403 200")
 	f.run(t, "staff update mo --role viewer", 0, "viewer")
 	expect(t, statuses(), "403 403")
-	f.run(t, "staff update mo --scopes=", 1, "--all-scopes")
+	f.run(t, "staff update mo --scopes=", 2, "--all-scopes")
 	f.run(t, "staff update mo --all-scopes", 0, "viewer")
 	expect(t, statuses(), "200 403")
 }

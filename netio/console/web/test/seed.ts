@@ -64,12 +64,12 @@ export async function seed() {
   await addGroup(hostile.markup, [...trolls, amber]);
   for (const [i, text] of ["Anyone up for the raid?", "Give me five minutes", "I lost my sword"].entries()) {
     const friend = regulars[9 * (i + 1)]!;
-    await op("friend.add", { for: amber.id, users: [friend.id] });
-    await op("friend.add", { for: friend.id, users: [amber.id] });
+    await op("friend.add", { user: amber.id, users: [friend.id] });
+    await op("friend.add", { user: friend.id, users: [amber.id] });
     await say(friend, text);
   }
   for (const troll of trolls) {
-    await op("friend.add", { for: troll.id, users: [amber.id] });
+    await op("friend.add", { user: troll.id, users: [amber.id] });
     await op("storage.write", {
       objects: [{ collection: "notes", key: troll.name, owner: amber.id, value: JSON.stringify(hostile) }],
     });
