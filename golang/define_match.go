@@ -66,6 +66,13 @@ type Definition[State any] struct {
 	Durable bool
 	// Checkpoint is how often the state is saved: a second by default, or never if it is negative.
 	Checkpoint time.Duration
+
+	// MatchBy names the options in which the players of a public match agree.
+	MatchBy       []string
+	MaxSpectators int // none by default
+	// EmptyTime is how long the match stays open without players. If it is nil, only a match with
+	// a code waits, for ten minutes and until it has had two players.
+	EmptyTime *time.Duration
 }
 
 // Serve registers a match that players can find and create with play.
@@ -102,6 +109,9 @@ func (d *Definition[State]) check() error {
 	if d.Durable && d.Checkpoint != 0 {
 		return errors.New("a durable match is saved after each change, so leave out Checkpoint")
 	}
+	if d.EmptyTime != nil && *d.EmptyTime < 0 {
+		return errors.New("EmptyTime must not be negative")
+	}
 	return checkSaved(reflect.TypeFor[State](), map[reflect.Type]bool{})
 }
 
@@ -124,13 +134,20 @@ func (d *Definition[State]) options() (o matchOptions, _ error) {
 		checkpoint = number(cmp.Or(d.Checkpoint, time.Second).Seconds())
 	}
 	o.rules = authoritative.Rules{Answers: true, Sleeps: d.Tick == nil, Durable: d.Durable,
-		Ends: d.Ended != nil}
-	var errs [4]error
+		Ends: d.Ended != nil, Defined: true, MatchBy: d.MatchBy}
+	if d.EmptyTime != nil {
+		o.rules.EmptyTime = *d.EmptyTime
+		o.rules.HasEmptyTime = true
+	}
+	var errs [6]error
 	o.shares = d.Share != nil || d.ShareWith != nil
 	o.shareRate, errs[0] = script.ShareRate("ShareRate", number(float64(shareRate)))
 	o.decimals, errs[1] = script.ShareDecimals("ShareDecimals", decimals)
 	o.rules.MaxPlayers, errs[2] = script.MaxPlayers("MaxPlayers", number(float64(d.MaxPlayers)))
 	o.checkpoint, errs[3] = script.CheckpointInterval("Checkpoint, in seconds,", checkpoint)
+	o.rules.MaxSpectators, errs[4] = nk.WholeNumber("MaxSpectators",
+		number(float64(d.MaxSpectators)), 0, authoritative.SpectatorsMax)
+	errs[5] = nk.CheckMatchBy("MatchBy", d.MatchBy)
 	return o, cmp.Or(errs[:]...)
 }
 

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/authoritative/defined"
 	"github.com/thronggrid/throng/grid/named"
 	"github.com/thronggrid/throng/grid/script"
@@ -20,7 +19,11 @@ func (g definedGame[State]) PutPlayer(p defined.Player) {
 	if g.players[p.User] == nil {
 		g.players[p.User] = new(Player)
 	}
-	*g.players[p.User] = Player{p.User, p.Name, p.Away}
+	*g.players[p.User] = gamePlayer(p)
+}
+
+func gamePlayer(p defined.Player) Player {
+	return Player{ID: p.User, Name: p.Name, Away: p.Away, Party: p.Party}
 }
 
 func (g definedGame[State]) DropPlayer(user string) { delete(g.players, user) }
@@ -43,8 +46,7 @@ func (g definedGame[State]) Accept(p defined.Player) (bool, string, *defined.Fai
 	}
 	var refusal error // an ordinary answer, unlike a panic
 	failure := failureOf(func() error {
-		refusal = g.definition.Accept(&g.match, &Player{ID: p.User, Name: p.Name},
-			g.applicant.Options)
+		refusal = g.definition.Accept(&g.match, new(gamePlayer(p)), g.applicant.Options)
 		return nil
 	})
 	if refusal != nil {
@@ -135,27 +137,4 @@ func (g definedGame[State]) sendAnswer(call int, name string) error {
 		g.rules.Answer(call, answer)
 	}
 	return err
-}
-
-// definedHost queues removals behind the callback's own kicks.
-type definedHost struct {
-	authoritative.Dispatcher
-	dispatcher *dispatcher
-}
-
-func (h definedHost) Kick(s grid.SessionID) { h.later(func() { h.Dispatcher.Kick(s) }) }
-
-func (h definedHost) Replace(s grid.SessionID) {
-	h.later(func() { h.Dispatcher.Replace(s) })
-}
-
-func (h definedHost) FailJoin(s grid.SessionID, text string) {
-	h.later(func() { h.Dispatcher.FailJoin(s, text) })
-}
-
-func (h definedHost) later(remove func()) {
-	d := h.dispatcher
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	must(d.queue(0, remove))
 }

@@ -93,10 +93,9 @@ func (x *definedMatch[State]) host() authoritative.Dispatcher {
 
 func (x *definedMatch[State]) open(s defined.State) {
 	log := x.handler.module.env.Load().Host.Log.With("match", x.match.ID)
-	x.rules = defined.New(defined.Options{Game: definedGame[State]{x}, Log: log,
-		Host: definedHost{x.host(), x.dispatcher}, MaxPlayers: x.matchOptions.rules.MaxPlayers}, s)
-	for _, seat := range s.Seats {
-		x.players[seat.User] = &Player{seat.User, seat.Name, seat.Away}
+	x.rules = defined.New(defined.Options{Game: definedGame[State]{x}, Log: log, Host: x.host()}, s)
+	for p := range x.rules.Players {
+		x.players[p.User] = new(gamePlayer(p))
 	}
 }
 
@@ -154,7 +153,7 @@ func (x *definedMatch[State]) MatchLeave(
 ) any {
 	x.rules.Advance()
 	for _, p := range presences {
-		x.rules.Leave(presenceOf(p), defined.Reason(p.GetReason()))
+		x.rules.Leave(p.GetUserId())
 	}
 	return x.state()
 }
@@ -239,7 +238,7 @@ type savedDefinedMatch[State any] struct {
 
 func (x *definedMatch[State]) MatchSave(any) ([]byte, error) {
 	return json.Marshal(
-		savedDefinedMatch[State]{x.rules.State, x.timerData, x.applicant, x.match.State})
+		savedDefinedMatch[State]{x.rules.Save(), x.timerData, x.applicant, x.match.State})
 }
 
 func (x *definedMatch[State]) MatchRestore(

@@ -18,7 +18,8 @@ import (
 // not through a restore, so keep the ID in the state.
 type Player struct {
 	ID, Name string
-	Away     bool // the player is disconnected, and may still return
+	Away     bool   // the player is disconnected, and may still return
+	Party    string // the ID of the party that the player was in on joining, or ""
 }
 
 // Match is a running match, as the callbacks of a Definition see it. Use it only during a callback.
@@ -41,9 +42,9 @@ type Match[State any] struct {
 
 // Players returns the players in the order in which they joined.
 func (m *Match[State]) Players() []*Player {
-	all := make([]*Player, len(m.run.rules.Seats))
-	for i, seat := range m.run.rules.Seats {
-		all[i] = m.run.players[seat.User]
+	all := make([]*Player, 0, len(m.run.players))
+	for p := range m.run.rules.Players {
+		all = append(all, m.run.players[p.User])
 	}
 	return all
 }

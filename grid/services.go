@@ -120,9 +120,8 @@ type Gifts interface {
 
 // Matches gives access to authoritative matches running on any node. See package authoritative.
 type Matches interface {
-	// Offer returns the number of seats in a match of a handler, and whether players may ask for
-	// one. It returns 0 if there is no such handler.
-	Offer(module string) (seats int, isOffered bool)
+	// Offer describes the matches of a handler. It is zero if there is no such handler.
+	Offer(module string) Offer
 	// PlayersNode returns the node of the players for which ctx makes a request, or 0.
 	PlayersNode(ctx context.Context) uint32
 	// Place returns an id for a new match, chosen so that it runs on a lightly loaded node.
@@ -131,6 +130,13 @@ type Matches interface {
 	Ask(ctx context.Context, match ID, message []byte) ([]byte, error)
 	// Stop ends a match for an operator, and returns once the end is stored.
 	Stop(ctx context.Context, match ID) error
+}
+
+// Offer is what match.play must know about a handler.
+type Offer struct {
+	Seats     int
+	ToPlayers bool     // players may ask for a match, and not only the server
+	By        []string // the params that select a match
 }
 
 // Gateways sends pushes to clients connected to any node. Package shard/forward implements it. Its

@@ -99,8 +99,11 @@ const (
 	ownLoopField    = "throngLoop"
 )
 
+var definitionNames = nk.DefinitionNames{EmptySeconds: "emptySeconds", MatchBy: "matchBy",
+	MaxSpectators: "maxSpectators", OnDeploy: "onDeploy"}
+
 func readMatchOptions(handler nk.Value) (o matchOptions, _ error) {
-	var errs [4]error
+	var errs [5]error
 	field := handler.Table.Field
 	o.checkpoint, errs[0] = script.CheckpointInterval(checkpointField, field(checkpointField))
 	o.decimals, errs[1] = script.ShareDecimals(decimalsField, field(decimalsField))
@@ -108,8 +111,8 @@ func readMatchOptions(handler nk.Value) (o matchOptions, _ error) {
 	o.rules.MaxPlayers, errs[3] = script.MaxPlayers(maxPlayersField, field(maxPlayersField))
 	o.rules.Offered = field(offeredField).Truthy
 	definition := nk.Definition{Fields: field(definedField), Loop: field(matchLoop),
-		OwnLoop: field(ownLoopField)}
-	o.rules = definition.Rules(o.rules)
+		OwnLoop: field(ownLoopField), Names: definitionNames}
+	o.rules, errs[4] = definition.Rules(o.rules)
 	o.defined = field(definedField).Truthy
 	return o, cmp.Or(errs[:]...)
 }

@@ -68,15 +68,21 @@ func (r *interpreter) MatchRules(name string) authoritative.Rules {
 
 func (h *matchHandler) Rules() authoritative.Rules { return h.rules }
 
+var definitionNames = nk.DefinitionNames{EmptySeconds: "empty_seconds", MatchBy: "match_by",
+	MaxSpectators: "max_spectators", OnDeploy: "on_deploy"}
+
 // rulesOf reads the rules of a match from its module's table.
 func rulesOf(module *glua.LTable) (r authoritative.Rules, err error) {
 	const maxPlayers = "match_max_players" // released modules may have their own max_players
 	field := func(name string) nk.Value { return binding.Wrap(module.RawGetString(name)) }
 	r.Offered = field("match_offered").Truthy
 	r.MaxPlayers, err = script.MaxPlayers(maxPlayers, field(maxPlayers))
+	if err != nil {
+		return r, err
+	}
 	definition := nk.Definition{Fields: field(definedField), Loop: field("match_loop"),
-		OwnLoop: field(ownLoopField)}
-	return definition.Rules(r), err
+		OwnLoop: field(ownLoopField), Names: definitionNames}
+	return definition.Rules(r)
 }
 
 func writeValue(w *share.Writer, v nk.Value) { value.Share(w, binding.Unwrap(v)) }

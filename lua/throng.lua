@@ -10,7 +10,7 @@ local FIELDS = {
   away = "function", back = "function", tick = "function", signal = "function", share = "function",
   share_with = "function", messages = "table", timers = "table", tick_rate = "number", max_players = "number",
   share_rate = "number", share_decimals = "number", checkpoint_seconds = "number", ended = "function",
-  durable = "boolean",
+  durable = "boolean", empty_seconds = "number", match_by = "table", max_spectators = "number", on_deploy = "string",
 }
 local NONE = {}
 
@@ -82,10 +82,10 @@ function game.time(time)
   running.match.seconds = time / 1000
 end
 
-function game.put(id, name, away)
+function game.put(id, name, away, party)
   local match = running.match
   if not match.players[id] then
-    match.players[id] = {id = id}
+    match.players[id] = {id = id, party = party ~= "" and party or nil}
     match.player_count = match.player_count + 1
   end
   match.players[id].name = name
@@ -97,10 +97,11 @@ function game.drop(id)
   running.match.player_count = running.match.player_count - 1
 end
 
-function game.accept(id, name)
+function game.accept(id, name, party)
   local match, accept = running.match, running.definition.accept
   if not accept then return true end
-  local ok, verdict = pcall(accept, match, {id = id, name = name, away = false}, match._.applicant.options)
+  local player = {id = id, name = name, away = false, party = party ~= "" and party or nil}
+  local ok, verdict = pcall(accept, match, player, match._.applicant.options)
   if not ok then return failure_of(verdict) end
   return type(verdict) == "string" and verdict or verdict == true
 end
@@ -150,7 +151,7 @@ function game.tick() call_if_defined("tick", 1 / running.tick_rate) end
 
 function game.save(state)
   local saved = running.match._
-  saved.used, saved.ended, saved.empty = state.used, state.ended, state.empty
+  saved.ended, saved.empty = state.ended, state.empty
   saved.seats, saved.timers = {}, {}
   for _, seat in ipairs(state.seats) do saved.seats[seat.presence.user_id] = seat end
   for index, timer in ipairs(state.timers) do
@@ -170,7 +171,7 @@ local function open()
   end
   for id, seat in pairs(saved.seats) do seat.away = (match.players[id] or NONE).away end
   rules = running.dispatcher.throng_rules
-  rules.open(game, saved, running.definition.max_players)
+  rules.open(game, saved)
   match.code = rules.code()
 end
 
@@ -215,7 +216,7 @@ local function mistake_in(definition)
     elseif type(value) ~= FIELDS[key] and not (key == "checkpoint_seconds" and value == false) then
       return key .. " must be a " .. FIELDS[key]
     end
-    for name, handler in pairs(FIELDS[key] == "table" and value or NONE) do
+    for name, handler in pairs((key == "messages" or key == "timers") and value or NONE) do
       if type(handler) ~= "function" then return key .. "." .. tostring(name) .. " must be a function" end
     end
   end

@@ -42,35 +42,3 @@ func appendIDs(b []byte, all []grid.ID) []byte {
 	}
 	return b
 }
-
-// admit reserves seats if the handler accepts the applicant, whose join then needs no second
-// decision.
-func (l *loop) admit(a *admission) error {
-	seated := l.seated()
-	if err := l.checkRoom(seated, a.users); err != nil {
-		return err
-	}
-	hasSeat := slices.ContainsFunc(a.users, func(user grid.ID) bool { return seated[user] })
-	hasCompany := len(l.present) > len(l.awaySince)
-	isWorthMoving := hasCompany && !hasSeat
-	switch {
-	case a.moves && !isWorthMoving:
-		return lobby.ErrFull
-	case hasSeat:
-		return l.assign(a.users)
-	}
-	areStrangers := l.areStrangers(seated, a.users)
-	if _, err := l.attempt(&a.Applicant); err != nil {
-		if areStrangers && l.unwanted[a.User] {
-			return errUnwanted
-		}
-		return err
-	}
-	arrival := l.expected[a.Session]
-	arrival.early = true
-	l.expected[a.Session] = arrival
-	for _, user := range a.users { // even if the handler has just locked the match
-		l.reserve(user)
-	}
-	return nil
-}

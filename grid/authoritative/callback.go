@@ -1,8 +1,11 @@
 package authoritative
 
 import (
+	"errors"
 	"fmt"
 
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -33,28 +36,44 @@ func (l *loop) deliver(c callback) (answer string) {
 	if l.endErr != nil {
 		return ""
 	}
-	l.unsaved = true // first, so that a durable match holds what the handler sends
+	l.keeper.unsaved = true // first, so that a durable match holds what the handler sends
 	if l.rules.Durable {
-		answer, l.endErr = l.beginStep(c)
+		answer, l.endErr = l.steps.begin(c)
 	} else {
 		answer, l.endErr = l.invoke(&c)
 	}
 	l.noteChange()
 	l.finishCalls(c.inputs)
+	l.vacancy.check()
 	return answer
 }
 
 // noteChange records that the handler may change its state, or may have done so.
 func (l *loop) noteChange() {
-	l.stateIsOld = true
-	l.unsaved = true
-	l.unshared = true
+	l.steps.stateIsOld = true
+	l.keeper.unsaved = true
+	l.sharing.unshared = true
+}
+
+func (l *loop) finishCalls(inputs []Input) {
+	if l.rules.Answers {
+		l.calls.finish(inputs, l.hasFailed())
+	}
+}
+
+func (l *loop) signal(data string) ([]byte, error) {
+	answer := l.deliver(callback{kind: signalCallback, text: data})
+	if l.endErr != nil && !errors.Is(l.endErr, ErrOver) {
+		return nil, fault.New(fault.FailedPrecondition, "the match has failed: %s",
+			fault.Of(l.endErr).Message)
+	}
+	return []byte(answer), checkSize("an answer", len(answer), grid.DataBytesCeiling)
 }
 
 func (l *loop) invoke(c *callback) (answer string, err error) {
 	switch c.kind {
 	case tickCallback:
-		clear(l.outcomes) // of an interrupted run
+		clear(l.calls.outcomes) // of an interrupted run
 		err = l.handler.Loop(l.tick, c.inputs)
 	case joinCallback:
 		err = l.handler.Join(l.tick, c.players)

@@ -27,7 +27,7 @@ const callerLife = 10 * time.Minute
 // it may be far larger than the call. The SDKs wait twice as long.
 const repeatEvery = 500 * time.Millisecond
 
-// calls holds the state of a match's calls.
+// calls remembers a match's calls and their answers.
 type calls struct {
 	callers     []caller // the least recently used one first
 	answerBytes int
@@ -60,32 +60,31 @@ var (
 		Error: "the message's function did not finish within its tick"}
 )
 
-// Answer implements Dispatcher.
-func (l *loop) Answer(input int, o named.Outcome) {
-	if l.outcomes == nil {
-		l.outcomes = make(map[int]named.Outcome)
+func (x *calls) setOutcome(input int, o named.Outcome) {
+	if x.outcomes == nil {
+		x.outcomes = make(map[int]named.Outcome)
 	}
-	l.outcomes[input] = o
+	x.outcomes[input] = o
 }
 
-// admitCall reports whether a call is new and its turn has come. It answers a repeated one.
-func (l *loop) admitCall(in *Input) bool {
+// admit reports whether a call is new and its turn has come. It answers a repeated one.
+func (x *calls) admit(in *Input, now int64) bool {
 	call, err := named.ParseCall(in.Data)
 	if err != nil {
-		l.answers = append(l.answers, match.DataEvent{Session: in.Session, OpCode: named.OpCode,
+		x.answers = append(x.answers, match.DataEvent{Session: in.Session, OpCode: named.OpCode,
 			Data: named.Rejection("", err.Error())})
 		return false
 	}
-	c := l.useCaller(in.Sender, call.Caller)
-	l.forgetCalls(c, call.Oldest)
+	c := x.useCaller(in.Sender, call.Caller, now)
+	x.forgetCalls(c, call.Oldest)
 	switch {
 	case call.Number > c.next: // an earlier call was lost, so the client sends both again
 	case call.Number < c.next:
 		if o := c.repeat(call, c.usedAt); o != nil {
-			l.queueAnswer(in, call, *o)
+			x.queueAnswer(in, call, *o)
 		}
 	case len(c.past) >= named.CallsMax:
-		l.queueAnswer(in, call, tooManyOutcome)
+		x.queueAnswer(in, call, tooManyOutcome)
 	default:
 		c.past = append(c.past, pastCall{number: call.Number, fingerprint: call.Fingerprint()})
 		c.next++
@@ -118,9 +117,9 @@ func (c *caller) repeat(call named.Call, now int64) *named.Outcome {
 	return past.outcome
 }
 
-func (l *loop) findCaller(user grid.ID, name string) int {
-	for i := len(l.callers) - 1; i >= 0; i-- {
-		if c := &l.callers[i]; c.user == user && c.name == name {
+func (x *calls) findCaller(user grid.ID, name string) int {
+	for i := len(x.callers) - 1; i >= 0; i-- {
+		if c := &x.callers[i]; c.user == user && c.name == name {
 			return i
 		}
 	}
@@ -128,53 +127,52 @@ func (l *loop) findCaller(user grid.ID, name string) int {
 }
 
 // useCaller finds or adds a caller. The result is valid until the next use.
-func (l *loop) useCaller(user grid.ID, name string) *caller {
-	now := l.host.Clock.Micros()
+func (x *calls) useCaller(user grid.ID, name string, now int64) *caller {
 	c := caller{user: user, name: name}
-	if i := l.findCaller(user, name); i >= 0 {
-		c = l.callers[i]
-		l.callers = slices.Delete(l.callers, i, i+1)
+	if i := x.findCaller(user, name); i >= 0 {
+		c = x.callers[i]
+		x.callers = slices.Delete(x.callers, i, i+1)
 	} else {
-		l.makeRoomForCaller(user, now)
+		x.makeRoomForCaller(user, now)
 	}
 	c.usedAt = now
-	l.callers = append(l.callers, c)
-	return &l.callers[len(l.callers)-1]
+	x.callers = append(x.callers, c)
+	return &x.callers[len(x.callers)-1]
 }
 
 // makeRoomForCaller evicts the user's own clients first, so that one user cannot make the match
 // forget the calls of others.
-func (l *loop) makeRoomForCaller(user grid.ID, now int64) {
+func (x *calls) makeRoomForCaller(user grid.ID, now int64) {
 	var own []int
-	for i := range l.callers {
-		if l.callers[i].user == user {
+	for i := range x.callers {
+		if x.callers[i].user == user {
 			own = append(own, i)
 		}
 	}
 	if len(own) >= CallersPerUserMax {
-		l.dropCaller(own[0])
+		x.dropCaller(own[0])
 	}
-	for len(l.callers) > 0 {
-		hasExpired := now-l.callers[0].usedAt > callerLife.Microseconds()
-		if !hasExpired && len(l.callers) < CallersMax {
+	for len(x.callers) > 0 {
+		hasExpired := now-x.callers[0].usedAt > callerLife.Microseconds()
+		if !hasExpired && len(x.callers) < CallersMax {
 			break
 		}
-		l.dropCaller(0)
+		x.dropCaller(0)
 	}
 }
 
-func (l *loop) dropCaller(i int) {
-	c := &l.callers[i]
-	l.forgetCalls(c, c.next)
-	l.callers = slices.Delete(l.callers, i, i+1)
+func (x *calls) dropCaller(i int) {
+	c := &x.callers[i]
+	x.forgetCalls(c, c.next)
+	x.callers = slices.Delete(x.callers, i, i+1)
 }
 
 // forgetCalls drops a caller's calls before the oldest one for which it waits. Those that have not
 // arrived yet will not run.
-func (l *loop) forgetCalls(c *caller, oldest uint64) {
+func (x *calls) forgetCalls(c *caller, oldest uint64) {
 	c.next = max(c.next, oldest)
 	for len(c.past) > 0 && c.past[0].number < oldest {
-		l.answerBytes -= c.past[0].size()
+		x.answerBytes -= c.past[0].size()
 		c.past = c.past[1:]
 	}
 }
@@ -186,95 +184,89 @@ func (p *pastCall) size() int {
 	return len(p.outcome.Value) + len(p.outcome.Error)
 }
 
-// finishCalls keeps and queues the outcomes of the calls among a tick's inputs.
-func (l *loop) finishCalls(inputs []Input) {
-	if !l.rules.Answers {
-		return
-	}
+// finish keeps and queues the outcomes of the calls among a tick's inputs.
+func (x *calls) finish(inputs []Input, hasFailed bool) {
 	for i := range inputs {
 		in := &inputs[i]
 		if in.OpCode != named.OpCall {
 			continue
 		}
-		outcome, isAnswered := l.outcomes[i]
-		if !isAnswered && l.hasFailed() {
+		outcome, isAnswered := x.outcomes[i]
+		if !isAnswered && hasFailed {
 			continue // the client learns that the match has failed
 		}
 		if !isAnswered {
 			outcome = pendingOutcome
 		}
-		call, _ := named.ParseCall(in.Data) // admitCall has checked it
-		l.keepOutcome(in.Sender, call, outcome)
-		l.queueAnswer(in, call, outcome)
+		call, _ := named.ParseCall(in.Data) // admit has checked it
+		x.keepOutcome(in.Sender, call, outcome)
+		x.queueAnswer(in, call, outcome)
 	}
-	clear(l.outcomes)
+	clear(x.outcomes)
 }
 
-func (l *loop) keepOutcome(user grid.ID, call named.Call, o named.Outcome) {
-	i := l.findCaller(user, call.Caller)
+func (x *calls) keepOutcome(user grid.ID, call named.Call, o named.Outcome) {
+	i := x.findCaller(user, call.Caller)
 	if i < 0 {
 		return
 	}
-	past := l.callers[i].find(call.Number)
+	past := x.callers[i].find(call.Number)
 	if past == nil { // a later call of the same tick has given it up
 		return
 	}
 	past.outcome = &o
-	l.answerBytes += past.size()
-	l.trimAnswers()
+	x.answerBytes += past.size()
+	x.trimAnswers()
 }
 
 // trimAnswers drops the answers that have most probably arrived, until the rest fits.
-func (l *loop) trimAnswers() {
-	for _, c := range l.callers {
+func (x *calls) trimAnswers() {
+	for _, c := range x.callers {
 		for i := range c.past {
-			if l.answerBytes <= AnswersBytesMax {
+			if x.answerBytes <= AnswersBytesMax {
 				return
 			}
 			if size := c.past[i].size(); size > 0 {
-				l.answerBytes -= size
+				x.answerBytes -= size
 				c.past[i].outcome = &droppedOutcome
 			}
 		}
 	}
 }
 
-func (l *loop) queueAnswer(in *Input, call named.Call, o named.Outcome) {
-	l.answers = append(l.answers,
+func (x *calls) queueAnswer(in *Input, call named.Call, o named.Outcome) {
+	x.answers = append(x.answers,
 		match.DataEvent{Session: in.Session, OpCode: named.OpCall, Data: call.Answer(o)})
 }
 
-// sendAnswers follows the tick's frames, so that a caller already sees the call's effect. For that,
-// it keeps the answers of a session on a slow link until the session has its frames.
-func (l *loop) sendAnswers() {
-	if len(l.answers) == 0 {
+// sendAnswers keeps the answers of a session on a slow link until the session has its frames.
+func (x *calls) sendAnswers(out *output, isBehind func(grid.SessionID) bool) {
+	if len(x.answers) == 0 {
 		return
 	}
 	counts := map[grid.SessionID]int{}
-	for _, a := range l.answers {
+	for _, a := range x.answers {
 		counts[a.Session]++
 	}
 	var kept []match.DataEvent
-	for _, a := range l.answers {
-		framesWillFollow := l.endErr == nil && l.hub != nil
-		isBehind := framesWillFollow && l.hub.IsBehind(a.Session)
-		if isBehind && counts[a.Session] <= named.CallsMax { // repeated calls must not pile up
+	for _, a := range x.answers {
+		if isBehind(a.Session) && counts[a.Session] <= named.CallsMax { // repeated calls must not pile up
 			kept = append(kept, a)
 			continue
 		}
 		e := match.DataEvent{OpCode: a.OpCode, Data: a.Data, Reliable: true}
-		l.send(e, []grid.SessionID{a.Session})
+		out.send(e, []grid.SessionID{a.Session})
 	}
-	l.answers = kept
+	x.answers = kept
 }
 
-// restoreCallers gives each caller a full life again, because the nodes' clocks may differ.
-func (l *loop) restoreCallers(saved []caller) {
-	l.callers = saved
+// restore gives each caller a full life again, because the nodes' clocks may differ.
+func (x *calls) restore(saved []caller, now int64) {
+	x.callers = saved
 	for i := range saved {
-		saved[i].usedAt = l.host.Clock.Micros()
+		saved[i].usedAt = now
 		for _, past := range saved[i].past {
-			l.answerBytes += past.size()
+			x.answerBytes += past.size()
 		}
 	}
 }

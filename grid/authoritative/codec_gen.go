@@ -14,6 +14,40 @@ import (
 	"github.com/thronggrid/throng/grid/session"
 )
 
+// appendPartyPlayer appends r to b as a msgpack array.
+func appendPartyPlayer(b []byte, r partyPlayer) []byte {
+	n := 3
+	if len(r.party) > 0 {
+		n = 4
+	}
+	b = pack.AppendArray(b, n)
+	b = grid.AppendSession(b, r.Player.Session)
+	b = pack.AppendBytes(b, r.Player.User[:])
+	b = pack.AppendString(b, r.Player.Username)
+	if n > 3 {
+		b = pack.AppendString(b, r.party)
+	}
+	return b
+}
+
+// readPartyPlayer decodes one partyPlayer, skipping any fields that a later version added.
+func readPartyPlayer(in *pack.Cursor) (r partyPlayer, err error) {
+	more := in.Fields(3)
+	if r.Player.Session, err = grid.ReadSession(in); err != nil {
+		return r, err
+	}
+	if r.Player.User, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	r.Player.Username = string(in.String())
+	if more >= 1 {
+		more -= 1
+		r.party = string(in.String())
+	}
+	err = in.End(more)
+	return r, err
+}
+
 // append appends r to b as a msgpack array.
 func (r *Player) append(b []byte) []byte {
 	b = pack.AppendArray(b, 3)
@@ -697,17 +731,23 @@ func (r *savedMatch) append(b []byte) []byte {
 	if r.step != nil {
 		n = 21
 	}
+	if len(r.visitors) > 0 {
+		n = 22
+	}
+	if len(r.held) > 0 {
+		n = 23
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendInt(b, r.tick)
 	b = pack.AppendString(b, r.label)
 	b = pack.AppendInt(b, r.interval)
 	b = pack.AppendArray(b, len(r.present))
 	for i := range r.present {
-		b = r.present[i].append(b)
+		b = appendPartyPlayer(b, r.present[i])
 	}
 	b = pack.AppendArray(b, len(r.accepted))
 	for i2 := range r.accepted {
-		b = r.accepted[i2].append(b)
+		b = appendPartyPlayer(b, r.accepted[i2])
 	}
 	b = pack.AppendArray(b, len(r.kicked))
 	for i3 := range r.kicked {
@@ -815,6 +855,20 @@ func (r *savedMatch) append(b []byte) []byte {
 			b = pack.AppendNil(b)
 		}
 	}
+	if n > 21 {
+		b = pack.AppendArray(b, len(r.visitors))
+		for i11 := range r.visitors {
+			b = pack.AppendBytes(b, r.visitors[i11][:])
+		}
+	}
+	if n > 22 {
+		b = pack.AppendArray(b, len(r.held))
+		for i12 := range r.held {
+			b = pack.AppendArray(b, 2)
+			b = pack.AppendBytes(b, r.held[i12].user[:])
+			b = grid.AppendSession(b, r.held[i12].lost)
+		}
+	}
 	return b
 }
 
@@ -826,20 +880,20 @@ func (r *savedMatch) decode(in *pack.Cursor) (err error) {
 	r.label = string(in.String())
 	r.interval = in.Int()
 	count := in.Array()
-	var list []Player
+	var list []partyPlayer
 	for range count {
-		var e Player
-		if e, err = readPlayer(in); err != nil {
+		var e partyPlayer
+		if e, err = readPartyPlayer(in); err != nil {
 			return err
 		}
 		list = append(list, e)
 	}
 	r.present = list
 	count2 := in.Array()
-	var list2 []Player
+	var list2 []partyPlayer
 	for range count2 {
-		var e2 Player
-		if e2, err = readPlayer(in); err != nil {
+		var e2 partyPlayer
+		if e2, err = readPartyPlayer(in); err != nil {
 			return err
 		}
 		list2 = append(list2, e2)
@@ -1017,6 +1071,39 @@ func (r *savedMatch) decode(in *pack.Cursor) (err error) {
 																	return err
 																}
 															}
+															if more >= 1 {
+																more -= 1
+																count11 := in.Array()
+																var list11 []grid.ID
+																for range count11 {
+																	var e11 grid.ID
+																	if e11, err = grid.ReadID(in); err != nil {
+																		return err
+																	}
+																	list11 = append(list11, e11)
+																}
+																r.visitors = list11
+																if more >= 1 {
+																	more -= 1
+																	count12 := in.Array()
+																	var list12 []heldSeat
+																	for range count12 {
+																		var e12 heldSeat
+																		more7 := in.Fields(2)
+																		if e12.user, err = grid.ReadID(in); err != nil {
+																			return err
+																		}
+																		if e12.lost, err = grid.ReadSession(in); err != nil {
+																			return err
+																		}
+																		if err = in.End(more7); err != nil {
+																			return err
+																		}
+																		list12 = append(list12, e12)
+																	}
+																	r.held = list12
+																}
+															}
 														}
 													}
 												}
@@ -1189,4 +1276,61 @@ func (listReply) Codec() pack.Codec[listReply] {
 			return decodeListReply(&in)
 		},
 	}
+}
+
+// Fields returns the number of fields that Append appends.
+func (r *WatchRequest) Fields() int {
+	return 3
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *WatchRequest) Append(b []byte) []byte {
+	b = pack.AppendBytes(b, r.ID[:])
+	b = pack.AppendString(b, r.Code)
+	b = pack.AppendBool(b, r.Paced)
+	return b
+}
+
+// readWatch decodes a request of n fields whose array header has already been read.
+func readWatch(in *pack.Cursor, n int) (r *WatchRequest, err error) {
+	r = new(WatchRequest)
+	if err = grid.CheckFields(n, 1); err != nil {
+		return r, err
+	}
+	if r.ID, err = readID(in); err != nil {
+		return r, err
+	}
+	if n >= 2 {
+		r.Code = string(in.String())
+	}
+	if n >= 3 {
+		r.Paced = in.Bool()
+	}
+	return r, in.Err()
+}
+
+// Fields returns the number of fields that Append appends.
+func (r *FindRequest) Fields() int {
+	return 2
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *FindRequest) Append(b []byte) []byte {
+	b = pack.AppendString(b, r.Module)
+	b = pack.AppendString(b, r.Code)
+	return b
+}
+
+// readFind decodes a request of n fields whose array header has already been read.
+func readFind(in *pack.Cursor, n int) (r *FindRequest, err error) {
+	r = new(FindRequest)
+	if err = grid.CheckFields(n, 2); err != nil {
+		return r, err
+	}
+	r.Module = string(in.String())
+	r.Code = string(in.String())
+	if err = in.Err(); err != nil {
+		return r, err
+	}
+	return r, r.validate()
 }

@@ -14,27 +14,27 @@ var errStartLost = &fault.Error{Code: fault.Aborted, Unknown: true,
 
 // create initializes the handler of a new match, and stores the match's record in its slot.
 func (l *loop) create(params []byte) error {
-	if err := l.open(); err != nil {
+	if err := l.code.open(); err != nil {
 		return err
 	}
-	l.pin()
+	l.deadline.pin()
 	s, err := l.handler.Init(params)
 	if err != nil {
 		return err
 	}
-	l.Rate = s.Rate
-	l.Label = s.Label
-	l.interval = s.Checkpoint
+	l.record.Rate = s.Rate
+	l.record.Label = s.Label
+	l.keeper.interval = s.Checkpoint
 	if l.rules.Durable {
-		l.interval = cmp.Or(l.interval, time.Second) // any interval makes it survive a restart
+		l.keeper.interval = cmp.Or(l.keeper.interval, time.Second) // any interval makes it survive a restart
 	}
-	l.sent = l.Entry
-	l.created = l.host.Clock.Micros()
-	l.last = l.created
-	l.clockAt = l.created
-	l.seatsChanged = true
-	c := change{record: l.record, seats: l.nextReport()}
-	if l.interval > 0 {
+	l.keeper.sent = l.record.Entry
+	l.deadline.created = l.host.Clock.Micros()
+	l.keeper.last = l.deadline.created
+	l.clock.skipTo(l.deadline.created)
+	l.offer.mustReport = true
+	c := change{record: l.record, seats: l.offer.nextReport()}
+	if l.keeper.interval > 0 {
 		c.checkpoint, err = l.save()
 		if err != nil {
 			return err
@@ -42,8 +42,8 @@ func (l *loop) create(params []byte) error {
 	}
 	if len(c.checkpoint) > checkpointBytesMax { // the first update stores it
 		c.checkpoint = nil
-		l.last = 0
-		l.unsaved = true
+		l.keeper.hurry()
+		l.keeper.unsaved = true
 	}
 	return l.storeFirst(&c)
 }

@@ -5,8 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative/roster"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/session"
@@ -75,72 +78,67 @@ func (l *loop) ending() session.Ending {
 	return session.Ending{Cause: session.Failed}
 }
 
-// final returns the savedMatch for a node that has claimed the match just as it ended, and must
-// therefore tell the players.
-func (l *loop) final() []byte {
-	m := savedMatch{kicked: sorted(l.kicked), expired: l.expired, ending: l.ending()}
-	return m.append(nil)
-}
-
 // end removes all sessions from the match's stream, and deletes its record.
-func (l *loop) end() {
-	if !errors.Is(l.endErr, ErrOver) && !l.wasEndStored() {
+func (x *settler) end() {
+	l := x.l
+	if l.hasFailed() && !x.wasEndStored() {
 		l.host.failed.Add(1)
 		l.log().Error("match ended with an error", "tick", l.tick, "error", l.endErr)
 	}
-	if !l.hasSteps() {
+	if !l.steps.exist() {
 		// In this order, so that close answers a queued handover with the ending.
 		l.inbox.setFinal(l.final())
 		l.inbox.close(errNotFound)
-	} else if !l.storeEnding() {
+	} else if !x.storeEnding() {
 		return
 	}
 	if l.rules.Ends {
-		l.settle()
+		x.settle()
 	} else {
-		_ = l.remove(l.farewell())
+		_ = x.remove(x.farewell())
 	}
 }
 
 // wasEndStored reports whether the match has resumed from a checkpoint that was taken after its
 // end. The previous host has then counted and logged any failure.
-func (l *loop) wasEndStored() bool {
-	if l.step == nil {
-		return false
-	}
-	return l.step.kind == endedCallback || l.step.attempts > 0
+func (x *settler) wasEndStored() bool {
+	s := x.l.steps.current
+	return s != nil && (s.kind == endedCallback || s.attempts > 0)
 }
 
-// farewell returns the change that dismisses the players of an ended match.
-func (l *loop) farewell() *change {
-	there, _, _ := l.onStream() // on an error, the sessions just stay on the unused stream
-	for id, a := range l.expected {
-		there[id] = a.Player
+// farewell returns the change that dismisses the players and spectators of an ended match.
+func (x *settler) farewell() *change {
+	l := x.l
+	mayHaveSpectators := l.rules.MaxSpectators > 0 || l.roster.Spectators() > 0 || l.handler == nil
+	// After an error, the sessions just stay on the unused stream.
+	stream, _ := l.attendance.readStream(mayHaveSpectators)
+	there := make(map[grid.SessionID]Player, len(stream))
+	for s, listing := range stream {
+		there[s] = Player{s, listing.User, listing.Name}
 	}
-	for _, p := range l.expired {
-		there[p.Session] = p
+	for _, m := range l.roster.Members((*roster.Member).IsArriving) {
+		there[m.Session] = playerOfMember(m)
 	}
-	l.resendKicks()
-	for l.kicks { // so that they are told of the kick; the farewell removes them in any case
-		_, _ = l.host.command(kindUpdate, l.nextUpdate())
+	for _, m := range l.roster.Expired() {
+		there[m.Session] = playerOfMember(&m)
 	}
-	return &change{record: l.record, leave: sorted(there), ending: l.ending()}
+	l.keeper.resendKicks()
+	for l.keeper.hasKicks { // so that they are told of the kick; the farewell removes them anyway
+		_, _ = l.host.command(kindUpdate, l.keeper.nextUpdate())
+	}
+	leave := slices.SortedFunc(maps.Values(there),
+		func(a, b Player) int { return cmp.Compare(a.Session, b.Session) })
+	return &change{record: l.record, leave: leave, ending: l.ending()}
 }
 
 // remove deletes the match's record. After an error, the match's next host does that.
-func (l *loop) remove(c *change) error {
-	err := l.host.dismiss(kindEnd, c, l.hasFailed())
+func (x *settler) remove(c *change) error {
+	err := x.l.host.dismiss(kindEnd, c, x.l.hasFailed())
 	if errors.Is(err, errDeposed) {
-		l.awaitHandOver()
+		x.l.lease.awaitHandOver()
 	}
 	return err
 }
-
-func (l *loop) hasFailed() bool { return l.isOver() && !errors.Is(l.endErr, ErrOver) }
-
-// awaitHandOver waits for the request of a node that has taken an ended match over, so that the
-// inbox can reply that the match is over.
-func (l *loop) awaitHandOver() { l.rescan = l.host.pause(l.host.ctx, unreachableMax) }
 
 // dismiss sends kindEnd or kindClose.
 func (h *Host) dismiss(kind grid.Kind, c *change, hasFailed bool) error {

@@ -15,6 +15,8 @@ const (
 	KindSignal grid.Kind = 0x2003
 	KindGet    grid.Kind = 0x2004
 	KindPlay   grid.Kind = 0x2005
+	KindWatch  grid.Kind = 0x2006
+	KindFind   grid.Kind = 0x2007
 )
 
 // KindSeated is the push of a SeatedEvent.
@@ -58,6 +60,11 @@ var (
 	Play = grid.Operation[*PlayRequest, PlayReply]{
 		Kind: KindPlay, Name: "match.play", Changes: true, Since: lobby.Level,
 		Decode: decodePlayReply}
+	Watch = grid.Operation[*WatchRequest, JoinReply]{
+		Kind: KindWatch, Name: "match.watch", Changes: true, OfSession: true,
+		Since: spectatorsLevel, Decode: decodeJoinReply}
+	Find = grid.Operation[*FindRequest, PlayReply]{
+		Kind: KindFind, Name: "match.find_code", Since: spectatorsLevel, Decode: decodePlayReply}
 )
 
 // The event types that this package adds to the event stream.
@@ -86,6 +93,8 @@ var Feature = grid.Feature{
 			Signal.ServedBy(readSignal, g.signal, appendSignalReply),
 			grid.Prepared(Get, prepareGet),
 			Play.ServedBy(readPlay, g.play, appendPlayReply),
+			Watch.ServedBy(readWatch, g.watch, appendJoinReply),
+			Find.ServedBy(readFind, g.find, appendPlayReply),
 		}
 	},
 	Internal: []grid.Op{

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative/roster"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/rate"
@@ -74,7 +75,7 @@ func (g gateway) signal(
 // join serves a JoinRequest. It replies as soon as the user's slot has added the session to the
 // match's stream, which is one commit before the handler sees the join. The client therefore
 // receives the reply before any message from the handler, as Nakama clients expect. Only Throng's
-// SDKs may get the reply later; see loop.attempt.
+// SDKs may get the reply later; see joins.attempt.
 func (g gateway) join(ctx context.Context, c *grid.Caller, r *JoinRequest) (JoinReply, error) {
 	var reply JoinReply
 	if g.Matches == nil {
@@ -85,13 +86,8 @@ func (g gateway) join(ctx context.Context, c *grid.Caller, r *JoinRequest) (Join
 		who.Peer = *c.Peer
 	}
 	var accepted, mustAwait bool
-	err := session.EnterIf(ctx, g.Services, c, match.Key(r.ID), func() error {
-		err := friend.MayJoin(ctx, &g.Services, c, match.Key(r.ID))
-		if fault.CodeOf(err) == fault.PermissionDenied {
-			return errRejected // do not reveal that a player has blocked the caller
-		} else if err != nil {
-			return err
-		}
+	err := g.enter(ctx, c, r.ID, roster.Player, func(party grid.ID) error {
+		who.party = party
 		answer, err := g.Matches.Ask(ctx, r.ID, who.attempt(r.ID))
 		if in := pack.NewCursor(answer); err == nil {
 			accepted = true
@@ -112,6 +108,24 @@ func (g gateway) join(ctx context.Context, c *grid.Caller, r *JoinRequest) (Join
 		err = g.awaitJoin(ctx, c, r.ID)
 	}
 	return reply, err
+}
+
+// enter puts the caller's session on a match's stream, if no block prevents that and admit succeeds.
+// admit gets the session's party.
+func (g gateway) enter(
+	ctx context.Context, c *grid.Caller, id grid.ID, role roster.Role, admit func(party grid.ID) error,
+) error {
+	key := match.Key(id)
+	r := session.TrackRequest{Key: string(key), Hidden: role == roster.Spectator}
+	return session.EnterWithParty(ctx, g.Services, c, &r, func(party grid.ID) error {
+		err := friend.MayJoin(ctx, &g.Services, c, key)
+		if fault.CodeOf(err) == fault.PermissionDenied {
+			return errRejected // do not reveal that a player has blocked the caller
+		} else if err != nil {
+			return err
+		}
+		return admit(party)
+	})
 }
 
 // awaitJoin returns an error if the handler could not add a session, or has not tried in time,
@@ -149,31 +163,4 @@ func (g gateway) awaitEnding(ctx context.Context, c *grid.Caller, id grid.ID) er
 
 func playerOf(c *grid.Caller) Player {
 	return Player{Session: c.Session, User: c.User, Username: c.Username}
-}
-
-// applicantFields is the number of fields in an encoded Applicant.
-const applicantFields = 5
-
-func (a *Applicant) append(b []byte) []byte {
-	b = pack.AppendInt(pack.AppendString(a.Player.append(b), a.Peer.Addr), a.Peer.Expires)
-	return appendTexts(appendTexts(b, a.Peer.Vars), a.Metadata)
-}
-
-// attempt returns the message that asks a match to accept the applicant.
-func (a *Applicant) attempt(id grid.ID) []byte {
-	if !a.paced && !a.movable {
-		return a.append(newMessage(askJoin, id, applicantFields))
-	}
-	b := a.append(newMessage(askJoin, id, applicantFields+2))
-	b = pack.AppendBool(b, a.paced)
-	return pack.AppendBool(b, a.movable)
-}
-
-func readApplicant(in *pack.Cursor) (a Applicant, err error) {
-	if a.Player, err = readPlayer(in); err != nil {
-		return a, err
-	}
-	a.Peer = grid.Peer{Addr: string(in.String()), Expires: in.Int(), Vars: readTexts(in)}
-	a.Metadata = readTexts(in)
-	return a, in.Err()
 }

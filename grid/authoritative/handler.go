@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative/roster"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/named"
@@ -42,12 +43,25 @@ type Rules struct {
 	Offered    bool // players may find and create its matches with Play
 	// Answers means that inputs with named.OpCall are calls, which reach Loop only once (calls.go).
 	Answers bool
-	// Sleeps means that Loop runs only for inputs, and when SetIdle's function asks (sleep.go).
+	// Sleeps means that Loop runs only for inputs, and when SetIdle's function asks (ticker.go).
 	Sleeps bool
-	// Durable means that the state is saved before players see its effects (durable.go).
+	// Durable means that the state is saved before players see its effects (output.go).
 	Durable bool
 	// Ends means that the handler is an Ender (settle.go).
 	Ends bool
+	// Defined means that the handler follows package defined. A player then keeps the seat without a
+	// session for a while, and the match ends with its last player (vacancy.go).
+	Defined bool
+
+	// EmptyTime is how long a match stays open without players, if HasEmptyTime is set.
+	EmptyTime    time.Duration
+	HasEmptyTime bool
+	// MatchBy names the params in which the players of a public match agree.
+	MatchBy []string
+	// MaxSpectators is how many sessions may watch a match (watch.go).
+	MaxSpectators int
+	// TakesDeploys means that a running match continues under each new version (code.go).
+	TakesDeploys bool
 }
 
 func (r Rules) size() int { return cmp.Or(r.MaxPlayers, PlayersMax) }
@@ -78,8 +92,17 @@ type Dispatcher interface {
 
 	// The other methods serve package defined.
 
-	// Replace is like Kick, for a session whose seat a newer session of its user has taken.
-	Replace(grid.SessionID)
+	// Roster returns who is in the match. The handler must not change it.
+	Roster() *roster.Roster
+	// PartyOf returns the party with which a session is joining or has joined, or zero.
+	PartyOf(grid.SessionID) grid.ID
+	// KickUser takes a user's seat away, and all of the sessions that have had it.
+	KickUser(grid.ID)
+	// KeepOnly removes the other sessions that have had the seat of a session's user.
+	KeepOnly(grid.SessionID)
+	// HoldSavedSeat reports a seat that waited for its player when the handler's state was saved.
+	// Checkpoints of format 7 have those only there.
+	HoldSavedSeat(user grid.ID, lost grid.SessionID)
 	// FailJoin removes a session that the handler could not add. The player's error has the text.
 	FailJoin(s grid.SessionID, text string)
 	// Code returns the code with which players find the match, in upper case, or "" if it has none.
@@ -103,6 +126,15 @@ func CheckResult(text string) error {
 		return fault.New(fault.InvalidArgument, "the result is not UTF-8: use text, such as JSON")
 	}
 	return checkSize("a result", len(text), session.ResultBytesMax)
+}
+
+// AwayHandler is a Handler that can learn when players lose their connections and return.
+type AwayHandler interface {
+	// HandlesAway reports whether the game decides what happens to the seats of away players.
+	// Otherwise such a player leaves when the handler rejects another, and joins on returning.
+	HandlesAway() bool
+	// Away reports players who have lost their connections, or who are back if away is false.
+	Away(tick int64, who []Player, away bool) error
 }
 
 // Settings configures a match.
@@ -137,6 +169,7 @@ type Applicant struct {
 	Player
 	Peer     grid.Peer // the client's connection details; Header is not set
 	Metadata map[string]string
+	party    grid.ID
 	paced    bool // see JoinRequest
 	movable  bool // see JoinRequest
 }

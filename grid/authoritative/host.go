@@ -49,7 +49,9 @@ type Options struct {
 	Log   *slog.Logger
 
 	EmptyTime time.Duration // how long a match may run without players; 0 means for ever
-	Grace     time.Duration // how long End lets a pinned match go on
+	// SessionGrace is how long a session outlasts its connection.
+	SessionGrace time.Duration
+	Grace        time.Duration // how long End lets a pinned match go on
 	// Closure, if set, returns when to tell matches of a maintenance and when it starts, or zeros.
 	Closure   func() (warn, starts int64)
 	InputsMax int // a session's queued messages; 0 means InputsPerPlayerMax
@@ -59,13 +61,15 @@ type Options struct {
 // forwards the match's messages to the leader's Host.
 type Host struct {
 	Options
-	calls  atomic.Pointer[grid.Calls] // access to the slots; nil until Connect is called
-	ctx    context.Context            // cancelled by Close
-	cancel context.CancelFunc
-	rescan chan struct{} // signals that unseen has slots
-	done   sync.WaitGroup
-	phases phases
-	pins   [grid.Slots]pins
+	calls   atomic.Pointer[grid.Calls] // access to the slots; nil until Connect is called
+	ctx     context.Context            // cancelled by Close
+	cancel  context.CancelFunc
+	rescan  chan struct{} // signals that unseen has slots
+	done    sync.WaitGroup
+	phases  phases
+	pins    [grid.Slots]pins
+	detours detours
+	waiting waitingList
 
 	// load is the estimated time, in µs per second, that this node spends running matches.
 	load                                  atomic.Int64
@@ -91,6 +95,7 @@ var _ grid.Matches = (*Host)(nil)
 func NewHost(o Options) *Host {
 	o.InputsMax = cmp.Or(o.InputsMax, InputsPerPlayerMax)
 	h := &Host{Options: o, rescan: make(chan struct{}, 1), bySlot: map[grid.Slot][]*loop{}}
+	h.detours.host = h
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	return h
 }
@@ -135,7 +140,7 @@ func (h *Host) start(r record, begin func(*loop) error) (started bool) {
 func (h *Host) forget(l *loop) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.loops.Delete(l.ID)
+	h.loops.Delete(l.record.ID)
 	h.bySlot[l.slot] = slices.DeleteFunc(h.bySlot[l.slot], func(o *loop) bool { return o == l })
 	h.running--
 }
@@ -145,7 +150,8 @@ func (h *Host) forget(l *loop) {
 func (h *Host) Notice(e *grid.Effects) {
 	for i := range e.Pushes {
 		p := &e.Pushes[i]
-		if p.Kind != presence.KindChange && p.Kind != kindStarted {
+		isNews := p.Kind == presence.KindChange || p.Kind == presence.KindHiddenChange
+		if !isNews && p.Kind != kindStarted {
 			continue
 		}
 		if match.SortOfKey(e.Of(p.Stream)) != match.Authoritative {
@@ -162,6 +168,45 @@ func (h *Host) Notice(e *grid.Effects) {
 			h.Look(grid.SlotSetOf(p.Slot))
 		}
 	}
+}
+
+// inBackground runs f in a goroutine for which Close waits. It returns false if that is too late.
+func (h *Host) inBackground(f func()) bool {
+	h.mu.RLock()
+	defer h.mu.RUnlock()
+	if h.closed && h.running == 0 {
+		return false
+	}
+	h.done.Go(f)
+	return true
+}
+
+func (h *Host) isClosed() bool {
+	h.mu.RLock()
+	defer h.mu.RUnlock()
+	return h.closed
+}
+
+// EndUnsaved ends the matches without checkpoints, and waits for that. A cluster's last node calls
+// it while its players can still be told. The other matches run until Close, and so get all inputs.
+func (h *Host) EndUnsaved(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, stopMax)
+	defer cancel()
+	for h.hasUnsaved() {
+		h.notify(grid.EverySlot(), lastNodeStops)
+		if !h.pause(ctx, retryDelay) {
+			return
+		}
+	}
+}
+
+func (h *Host) hasUnsaved() (has bool) {
+	h.loops.Range(func(_, found any) bool {
+		l := found.(*loop)
+		has = !l.isSaved.Load() && l.settler.unsettled.Load() == nil
+		return !has
+	})
+	return has
 }
 
 // Close stops the matches on this node. If a match's slot already has a new leader, Close gives the

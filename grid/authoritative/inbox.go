@@ -5,8 +5,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/match"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 // notices is a bit set of pending notifications for a match's goroutine.
@@ -16,7 +14,9 @@ const (
 	streamChanged notices = 1 << iota // sessions may have joined or left
 	leadChanged                       // the slot may have a new leader
 	nodeStops
-	saved // the pending update of the match's record has completed
+	lastNodeStops // so a match without checkpoints must end now
+	waitedTooLong // the node has too many empty matches
+	saved         // the pending update of the match's record has completed
 )
 
 // request is a call that must run on a match's own goroutine.
@@ -36,30 +36,6 @@ func (r request) refuse(err error, final []byte) {
 		r.done(final, nil)
 	} else {
 		r.done(nil, err)
-	}
-}
-
-// inputs is a queue of player messages. It holds the encoded DataEvents back to back, and the
-// arrival time of each.
-type inputs struct {
-	events []byte
-	came   []int64
-}
-
-func (s *inputs) add(event []byte, came int64) {
-	s.events = append(s.events, event...)
-	s.came = append(s.came, came)
-}
-
-// all yields each input together with its encoded bytes.
-func (s *inputs) all(yield func(Input, []byte) bool) {
-	in := pack.NewCursor(s.events)
-	for _, came := range s.came {
-		from := in.Offset()
-		e, _ := match.DecodeDataEvent(&in) // cannot fail: the event was validated on arrival
-		if !yield(Input{e, came}, s.events[from:in.Offset()]) {
-			return
-		}
 	}
 }
 
@@ -83,6 +59,10 @@ type inbox struct {
 	settling bool
 	// wakesForInputs is set for a match that would otherwise sleep.
 	wakesForInputs bool
+	// isDelayed means that the inputs have piled up because the match has paused or moved.
+	isDelayed  bool
+	hasMoved   bool // it takes no more inputs
+	spectators map[grid.SessionID]bool
 }
 
 func (b *inbox) wakeUp() {
@@ -143,123 +123,11 @@ func (b *inbox) addRequest(r request) error {
 	return nil
 }
 
-// add queues a copy of an event for the next tick, or returns false if the queue has no room. Each
-// session has its own quota, so by default it would take dozens of flooding sessions to make other
-// players lose data.
-func (b *inbox) add(from grid.SessionID, event []byte, came int64) bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if b.wakesForInputs && len(b.inputs.came) == 0 {
-		defer b.wakeUp()
-	}
-	return b.put(from, event, came)
-}
-
-func (b *inbox) setWakesForInputs(wakes bool) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.wakesForInputs = wakes
-}
-
-func (b *inbox) hasInputs() bool {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return len(b.inputs.came) > 0
-}
-
 // postpone puts back a request, so that close refuses it.
 func (b *inbox) postpone(r request) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.requests = append(b.requests, r)
-}
-
-// queued describes one session's waiting inputs.
-type queued struct {
-	grid.Size     // Bytes counts only the ordinary ones
-	large     int // the bytes of the others
-}
-
-// largeEventBytes is above the size of any event with up to match.DataBytesMax bytes of data.
-const largeEventBytes = match.DataBytesMax + 1<<10
-
-const (
-	// A session may queue no further large message once it has largeBytesPerSession. As with
-	// PlayerBytesMax, it thus takes about 32 sessions to fill a match's queue.
-	largeBytesPerSession = LargeInputBytesMax / 32
-	// sessionBytesCeiling limits a session's quota, which grows with Options.InputsMax. Otherwise
-	// one session could fill the queue.
-	sessionBytesCeiling = InputBytesMax / 4
-)
-
-// put queues an event, or returns false if the queue has no room. The caller must hold mu.
-func (b *inbox) put(from grid.SessionID, event []byte, came int64) bool {
-	if b.reserve(from, event) {
-		b.inputs.add(event, came)
-		return true
-	}
-	if b.overflows == nil {
-		b.overflows = make(map[grid.SessionID]int)
-	}
-	b.overflows[from]++
-	return false
-}
-
-func (b *inbox) takeOverflows() map[grid.SessionID]int {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	all := b.overflows
-	b.overflows = nil
-	return all
-}
-
-// reserve counts an event against the quotas, unless it exceeds one. The caller must hold mu.
-func (b *inbox) reserve(from grid.SessionID, event []byte) bool {
-	own := b.counts[from]
-	own.Count++
-	large := b.large
-	// Large messages have their own quota, so that they do not displace ordinary ones.
-	if len(event) > largeEventBytes {
-		if own.large >= largeBytesPerSession {
-			return false
-		}
-		large += len(event)
-		own.large += len(event)
-	} else {
-		own.Bytes += int64(len(event))
-	}
-	quota := min(PlayerBytesMax*max(1, b.countMax/InputsPerPlayerMax), sessionBytesCeiling)
-	ordinary := len(b.inputs.events) + len(event) - large
-	sessionIsFull := own.Count > b.countMax || own.Bytes > quota
-	matchIsFull := large > LargeInputBytesMax || ordinary > InputBytesMax
-	if sessionIsFull || matchIsFull {
-		return false
-	}
-	b.large = large
-	if b.counts == nil {
-		b.counts = make(map[grid.SessionID]queued)
-	}
-	b.counts[from] = own
-	return true
-}
-
-// putBack requeues inputs for the next tick, ahead of any newer ones. It returns the number of
-// inputs that no longer fit.
-func (b *inbox) putBack(early inputs) (dropped uint64) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	since := b.inputs
-	b.inputs = inputs{}
-	b.large = 0
-	clear(b.counts)
-	for _, part := range []inputs{early, since} {
-		for in, event := range part.all {
-			if !b.put(in.Session, event, in.Came) {
-				dropped++
-			}
-		}
-	}
-	return dropped
 }
 
 // take removes and returns the pending notifications and requests.
@@ -273,28 +141,16 @@ func (b *inbox) take() (n notices, all []request) {
 	return n, all
 }
 
-// swap removes and returns the queued inputs. Its argument holds the previous tick's inputs, whose
-// buffers are reused for the new queue.
-func (b *inbox) swap(before inputs) inputs {
-	// Reuse saves an allocation in each tick, but a burst must not leave every match a large
-	// buffer.
-	const keptBytesMax = 16 << 10
-	if cap(before.events) > keptBytesMax {
-		before = inputs{}
-	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	now := b.inputs
-	b.inputs = inputs{before.events[:0], before.came[:0]}
-	b.large = 0
-	clear(b.counts)
-	return now
-}
-
 func (b *inbox) setFinal(final []byte) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.final = final
+}
+
+func (b *inbox) hasFinal() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.final != nil
 }
 
 // beginSettling is like close, but keeps the requests that a match serves after its end.

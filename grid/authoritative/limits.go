@@ -17,6 +17,16 @@ const (
 	InputBytesMax      = 20 << 20  // bytes per match queued for the next tick
 	LargeInputBytesMax = 32 << 20  // bytes per match of queued messages above match.DataBytesMax
 	RequestsMax        = 1024      // queued joins and signals per match
+
+	SpectatorsMax        = 1000 // spectators per match
+	SpectatorsPerUserMax = 4    // sessions of one user that watch a match
+
+	EmptyTimeMax    = 24 * time.Hour // how long a match that a player has created stays open empty
+	EmptyPerUserMax = 8              // such matches of one player on a node, once empty for 30 s
+	EmptyPerNodeMax = 10_000         // such matches on a node
+
+	MatchByMax           = 8  // options that select a match
+	MatchByValueBytesMax = 64 // length of such an option's value
 )
 
 // Any server accepts parameters and signals of ParamsBytesMax, and lets a handler send
@@ -24,10 +34,6 @@ const (
 const ParamsBytesMax, BroadcastBytesMax = 256 << 10, 64 << 10
 
 const (
-	// arrivalMax is how long an accepted session may take to appear on the stream.
-	arrivalMax = 15 * time.Second
-	// emptyLobbyMatchMax is the default of Options.EmptyTime for the matches that Play creates.
-	emptyLobbyMatchMax = 5 * time.Minute
 	// seatHeldMax is how long other join attempts wait for an accepted session to arrive.
 	seatHeldMax = 2 * time.Second
 	// pausedMax is how long a former leader keeps a paused match, waiting for a handover request.
@@ -46,6 +52,9 @@ const (
 	stopMax = 3 * time.Second
 	// retryDelay is the delay before a retry.
 	retryDelay = 25 * time.Millisecond
+	// leaveRetries is how often a refusal is retried that a player's recent leave may lift. The
+	// pauses add up to 375 ms, which is also how long a player waits to learn of a full match.
+	leaveRetries = 4
 )
 
 // slotLimit returns how many matches a slot may hold at a feature level.

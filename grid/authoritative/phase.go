@@ -32,13 +32,7 @@ func (p *phases) assign(rate int, now int64) int64 {
 	return latest.start
 }
 
-// nextDue returns the time of the first tick after t.
-func (l *loop) nextDue(t int64) int64 {
-	period := l.period()
-	due := t + period - ((t-l.phase)%period+period)%period
-	if took := l.load / int64(l.Rate); !l.heavy && took > heavyMicros {
-		delay := period/8 + period*3/4*int64(l.slot)/grid.Slots
-		l.heavy, l.phase, due = true, l.phase+delay, due+delay
-	}
-	return due
+// offsetOf returns how far a heavy match leaves its phase, so that such matches spread over a tick.
+func offsetOf(slot grid.Slot, period int64) int64 {
+	return period/8 + period*3/4*int64(slot)/grid.Slots
 }

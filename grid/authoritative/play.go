@@ -1,10 +1,12 @@
 package authoritative
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -27,7 +29,7 @@ import (
 //codec:generate request read=readPlay required=1
 type PlayRequest struct {
 	Module string `sdk:"required"` // name of the handler
-	// players who give the same code meet; case and spaces do not count
+	// players who give the same code meet; case, width, spaces and hyphens do not count
 	Code   string  `input:"nonempty"`
 	Params string  `sdk:"json"`  // a JSON object for the handler, if the match is created
 	Party  grid.ID `codec:"nil"` // seats all members of the caller's party together
@@ -58,7 +60,7 @@ func (r *PlayRequest) validate() error {
 //codec:generate append=appendPlayReply decode=decodePlayReply
 type PlayReply struct {
 	ID   grid.ID
-	Code string `codec:"omitempty"` // the match's code, in upper case and without spaces
+	Code string `codec:"omitempty"` // the match's code, in upper case, without spaces or hyphens
 }
 
 // SeatedEvent is pushed to a party whose members have seats in a match.
@@ -96,10 +98,11 @@ const (
 // seeker is a PlayRequest in progress.
 type seeker struct {
 	gateway
-	request lobby.Request
-	create  CreateRequest
-	creator rate.Key // the player who is charged for a new match
-	creates creation
+	request      lobby.Request
+	create       CreateRequest
+	creator      rate.Key // the player who is charged for a new match
+	creates      creation
+	cannotCreate error // why the params do not suffice for a new match
 
 	applicant *Applicant // the join attempt that will follow, if it is known
 	asksFirst bool       // a match must accept the applicant before it gives out seats
@@ -117,7 +120,10 @@ func (g gateway) play(ctx context.Context, c *grid.Caller, r *PlayRequest) (Play
 		id, err = s.createWithNewCode(ctx)
 	case r.Code != "":
 		err = lobby.Guess(&g.Services, c, func() (err error) {
-			id, err = s.find(ctx)
+			s.request.Lobby, err = g.keyOfCode(ctx, r.Module, r.Code)
+			if err == nil {
+				id, err = s.find(ctx)
+			}
 			return err
 		})
 	default:
@@ -137,15 +143,15 @@ func (g gateway) play(ctx context.Context, c *grid.Caller, r *PlayRequest) (Play
 }
 
 // Offer implements grid.Matches.
-func (h *Host) Offer(module string) (seats int, isOffered bool) {
+func (h *Host) Offer(module string) grid.Offer {
 	if h.Rules == nil {
-		return 0, false
+		return grid.Offer{}
 	}
 	rules, found := h.Rules(module)
 	if !found {
-		return 0, false
+		return grid.Offer{}
 	}
-	return rules.size(), rules.Offered
+	return grid.Offer{Seats: rules.size(), ToPlayers: rules.Offered, By: rules.MatchBy}
 }
 
 // newSeeker checks a request.
@@ -153,13 +159,14 @@ func (g gateway) newSeeker(ctx context.Context, c *grid.Caller, r *PlayRequest) 
 	if g.Matches == nil {
 		return nil, errNoHosts
 	}
-	key, err := lobby.Key(r.Module, r.Code)
-	err = cmp.Or(err, c.Limits.CheckData(len(r.Params)))
+	_, err := lobby.NormalCode(r.Code)
+	err = cmp.Or(lobby.CheckModule(r.Module), err, c.Limits.CheckData(len(r.Params)))
 	if err != nil {
 		return nil, err
 	}
-	seats, isOffered := g.Matches.Offer(r.Module)
-	isAllowed := isOffered || c.Server
+	offer := g.Matches.Offer(r.Module)
+	seats := offer.Seats
+	isAllowed := offer.ToPlayers || c.Server
 	if seats == 0 || !isAllowed {
 		return nil, fault.New(fault.NotFound, "the game offers no match named %q", r.Module)
 	}
@@ -176,11 +183,64 @@ func (g gateway) newSeeker(ctx context.Context, c *grid.Caller, r *PlayRequest) 
 		creator = users[0]
 	}
 	s := &seeker{gateway: g, creator: rate.Key(creator),
-		request: lobby.Request{Lobby: key, Users: users, Skip: []grid.ID{r.Except},
+		request: lobby.Request{Users: users, Skip: []grid.ID{r.Except},
 			Size: seats, Node: g.Matches.PlayersNode(ctx)},
 		create: CreateRequest{Module: r.Module, Params: cmp.Or(r.Params, "{}")}}
 	s.chooseApplicant(ctx, c, r)
-	return s, s.chooseCreation(r)
+	return s, cmp.Or(s.chooseCreation(r), s.chooseLobby(r, offer.By))
+}
+
+// chooseLobby selects a public lobby by the request's params. A code selects a match by itself, so
+// the params are then needed only to create one.
+func (s *seeker) chooseLobby(r *PlayRequest, by []string) error {
+	if s.move != nil {
+		s.request.Lobby = s.move.lobby
+		return nil
+	}
+	values, err := selection(s.create.Params, by)
+	if r.Code != "" || r.NewCode {
+		s.cannotCreate = err
+		return nil
+	}
+	s.request.Lobby = lobby.PublicKey(r.Module, values)
+	return err
+}
+
+// selection returns the values of the params by which a handler's matches differ.
+func selection(params string, by []string) (values []string, _ error) {
+	if len(by) == 0 {
+		return nil, nil
+	}
+	var all map[string]any
+	if err := json.Unmarshal([]byte(params), &all); err != nil {
+		return nil, fault.New(fault.InvalidArgument, "decode the options: %v", err)
+	}
+	for _, name := range by {
+		var value string
+		switch v := all[name].(type) {
+		case string, float64, bool: // server code may give a number where a client gives its text
+			value = fmt.Sprint(v)
+		}
+		if value == "" {
+			return nil, fault.New(fault.InvalidArgument,
+				"the option %q selects the match, so give it as a string that is not empty", name)
+		}
+		what := fmt.Sprintf("the option %q", name)
+		if err := checkSize(what, len(value), MatchByValueBytesMax); err != nil {
+			return nil, err
+		}
+		values = append(values, value)
+	}
+	return values, nil
+}
+
+// keyOfCode returns the key of the lobby that has a code, or will have it.
+func (g gateway) keyOfCode(ctx context.Context, module, code string) (string, error) {
+	stored, err := lobby.StoredCode(&g.Services, code, func(form string) error {
+		_, err := lobby.Find(ctx, g.Calls, lobby.CodeKey(module, form))
+		return err
+	})
+	return lobby.CodeKey(module, stored), err
 }
 
 // chooseApplicant finds out who will join a public match; see admit.go.
@@ -197,7 +257,7 @@ func (s *seeker) chooseApplicant(ctx context.Context, c *grid.Caller, r *PlayReq
 	if !isPlayerSession || !isPublic {
 		return
 	}
-	s.applicant = &Applicant{Player: playerOf(c)}
+	s.applicant = &Applicant{Player: playerOf(c), party: r.Party}
 	if c.Peer != nil {
 		s.applicant.Peer = *c.Peer
 	}
@@ -239,17 +299,14 @@ func (g gateway) usersOf(ctx context.Context, c *grid.Caller, r *PlayRequest) ([
 	if len(users) == 0 || slices.Contains(users, grid.ID{}) {
 		return nil, fault.New(fault.InvalidArgument, "name the users or the party to seat")
 	}
-	slices.SortFunc(users, compareIDs)
+	slices.SortFunc(users, func(a, b grid.ID) int { return bytes.Compare(a[:], b[:]) })
 	return slices.Compact(users), nil
 }
 
 // createWithNewCode tries random codes until one is unused.
 func (s *seeker) createWithNewCode(ctx context.Context) (id grid.ID, err error) {
 	for range lobby.CodeTries {
-		s.request.Lobby, err = lobby.Key(s.create.Module, lobby.NewCode(s.Calls.Random))
-		if err != nil {
-			return id, err
-		}
+		s.request.Lobby = lobby.CodeKey(s.create.Module, lobby.NewCode(s.Calls.Random))
 		id, err = s.find(ctx)
 		if !errors.Is(err, lobby.ErrCodeTaken) {
 			break
@@ -321,6 +378,9 @@ func (s *seeker) assign(ctx context.Context) (lobby.Assignment, error) {
 
 // assignNew offers the lobby a new match. The lobby prefers one that exists by now.
 func (s *seeker) assignNew(ctx context.Context) (lobby.Assignment, error) {
+	if s.cannotCreate != nil {
+		return lobby.Assignment{}, s.cannotCreate
+	}
 	if err := s.admitCreation(); err != nil {
 		return lobby.Assignment{}, err
 	}
@@ -344,12 +404,10 @@ func (s *seeker) assignNew(ctx context.Context) (lobby.Assignment, error) {
 // askLobby repeats a refused request a few times, because a lobby learns only a moment later that a
 // player has left.
 func (s *seeker) askLobby(ctx context.Context, r lobby.Request) (lobby.Assignment, error) {
-	// The pauses add up to 375 ms, which is also how long a player waits to learn of a full match.
-	const retries = 4
 	for try := 0; ; try++ {
 		a, err := lobby.Assign(ctx, s.Calls, r)
 		refused := errors.Is(err, lobby.ErrFull) || errors.Is(err, lobby.ErrApart)
-		if !refused || try == retries {
+		if !refused || try == leaveRetries {
 			return a, err
 		}
 		if !s.pause(ctx, retryDelay<<try) {

@@ -1,6 +1,7 @@
 package authoritative
 
 import (
+	"bytes"
 	"cmp"
 
 	"github.com/thronggrid/throng/grid"
@@ -12,25 +13,25 @@ import (
 // answer is the callback that completes a request to a host. It is called exactly once.
 type answer func(reply []byte, err error)
 
-// Take handles a message from a host. It neither blocks nor retains the message. If the sender
+// Take handles a message from a node's host. It neither blocks nor retains the message. If the sender
 // expects an answer, respond is called once and may retain the answer. For a one-way message,
 // respond must be nil.
-func (h *Host) Take(message []byte, respond func([]byte)) {
+func (h *Host) Take(from uint32, message []byte, respond func([]byte)) {
 	if respond == nil {
-		if len(message) > 0 && message[0] == tellData {
-			h.takeData(message[1:])
+		if len(message) > 0 && (message[0] == tellData || message[0] == tellReturned) {
+			h.takeEvents(from, message[0], message[1:])
 		}
 		return
 	}
 	done := func(reply []byte, err error) { respond(appendAnswer(reply, err)) }
-	if err := h.takeRequest(message, done); err != nil {
+	if err := h.takeRequest(from, message, done); err != nil {
 		done(nil, err)
 	}
 }
 
 // takeRequest decodes a request from a host and dispatches it. Unless takeRequest returns an error,
 // done will be called with the answer.
-func (h *Host) takeRequest(message []byte, done answer) error {
+func (h *Host) takeRequest(from uint32, message []byte, done answer) error {
 	if len(message) == 0 || h.calls.Load() == nil {
 		return errElsewhere
 	}
@@ -46,6 +47,8 @@ func (h *Host) takeRequest(message []byte, done answer) error {
 		module := string(in.String())
 		done(pack.AppendInt(nil, h.loadFor(id, module)), nil)
 		return nil
+	case askRecall, askDeliver:
+		return h.takeDetourRequest(from, message[0], &in, done)
 	case askCreate, askCreateIn:
 		q, lobby, err := readCreation(message[0], &in, n-1)
 		if err != nil {
@@ -69,6 +72,24 @@ func (h *Host) takeRequest(message []byte, done answer) error {
 	return errElsewhere
 }
 
+// takeDetourRequest is like takeRequest, for the requests of detour.go.
+func (h *Host) takeDetourRequest(from uint32, what byte, in *pack.Cursor, done answer) error {
+	slot := in.Uint()
+	if slot >= grid.Slots {
+		return fault.New(fault.InvalidArgument, "there is no slot %d", slot)
+	}
+	if what == askRecall {
+		h.recall(grid.Slot(slot), from, in.Bool())
+		done(nil, in.Err())
+		return nil
+	}
+	events := bytes.Clone(in.Bytes())
+	if !h.inBackground(func() { done(nil, h.takeDelivery(grid.Slot(slot), from, events)) }) {
+		return errElsewhere
+	}
+	return nil
+}
+
 // readRequest reads the n fields of a request for a running match.
 func readRequest(what byte, in *pack.Cursor, n int) (r request, err error) {
 	switch what {
@@ -79,30 +100,37 @@ func readRequest(what byte, in *pack.Cursor, n int) (r request, err error) {
 		who.movable = n > applicantFields+1 && in.Bool()
 		r.joiner = who.Session
 		r.do = func(l *loop) ([]byte, error) {
-			l.noteAttempt(&who)
-			return l.attempt(&who)
+			l.reseater.noteAttempt(&who)
+			return l.joins.attempt(&who)
 		}
+	case askWatch:
+		var who Applicant
+		who, err = readApplicant(in)
+		who.paced = in.Bool()
+		code := string(in.String())
+		r.do = func(l *loop) ([]byte, error) { return l.joins.watch(&who, code) }
+		r.reads = true
 	case askWithdraw:
 		var session grid.SessionID
 		session, err = grid.ReadSession(in)
 		r.do = func(l *loop) ([]byte, error) {
-			l.stopWaitingFor(session)
+			l.joins.stopWaitingFor(session)
 			return nil, nil
 		}
 	case askJoined:
 		var session grid.SessionID
 		session, err = grid.ReadSession(in)
-		r.do = func(l *loop) ([]byte, error) { return nil, l.joinFailure(session) }
+		r.do = func(l *loop) ([]byte, error) { return nil, l.joins.failure(session) }
 		r.joiner = session
 		r.awaits = true
 	case askSeats:
 		var users []grid.ID
 		users, err = readIDs(in, n)
-		r.do = func(l *loop) ([]byte, error) { return nil, l.assign(users) }
+		r.do = func(l *loop) ([]byte, error) { return nil, l.offer.assign(users) }
 	case askAdmit:
 		var a admission
 		a, err = readAdmission(in, n)
-		r.do = func(l *loop) ([]byte, error) { return nil, l.admit(&a) }
+		r.do = func(l *loop) ([]byte, error) { return nil, l.offer.admit(&a) }
 		r.joiner = a.Session
 	case askSignal:
 		data := string(in.String())
@@ -112,7 +140,7 @@ func readRequest(what byte, in *pack.Cursor, n int) (r request, err error) {
 		r.reads = true
 		r.afterEnd = askState
 	case askParts:
-		r.do = (*loop).inspectParts
+		r.do = func(l *loop) ([]byte, error) { return l.sharing.inspect() }
 		r.reads = true
 	case askSettle, askDiscard:
 		r.do = func(*loop) ([]byte, error) { return nil, errRunning }

@@ -23,8 +23,9 @@ import (
 // Only a player who has joined with JoinRequest.Movable is moved, because other games do not know
 // that they must call Play again. Their matches still accept a moved player.
 
-// reseating is the state of that search.
-type reseating struct {
+// reseater runs that search.
+type reseater struct {
+	l *loop
 	// begun is set once the match has been locked, or has had a message or a second player. A game
 	// may be in progress then, so nobody is moved.
 	begun bool
@@ -45,6 +46,7 @@ type searchResult struct {
 // move makes a call of Play part of step 3. It is a context value, under moveKey.
 type move struct {
 	who      Applicant
+	lobby    string    // the key of the one in which it waits
 	refusers []grid.ID // Play adds to them
 }
 
@@ -57,119 +59,120 @@ const (
 	refusersMax = 128
 )
 
-func (l *loop) noteBegun() {
-	l.begun = true
-	l.lone = nil
+func (r *reseater) noteBegun() {
+	r.begun = true
+	r.lone = nil
 }
 
 // noteJoined tracks whether the match has had only one player, possibly with several sessions.
-func (l *loop) noteJoined(p Player) {
-	if l.begun {
+func (r *reseater) noteJoined(who *Applicant) {
+	if r.begun {
 		return
 	}
-	who := l.applied[p.Session]
-	who.Player = p
-	isPublic := l.lobby != "" && !lobby.HasCode(l.lobby) && l.rules.Offered
-	isOnlyUser := l.lone == nil || l.lone.User == p.User
+	l := r.l
+	isPublic := l.offer.isPublic() && l.rules.Offered
+	isOnlyUser := r.lone == nil || r.lone.User == who.User
 	waitsForOthers := isOnlyUser && l.rules.size() > 1
 	if !isPublic || !waitsForOthers || !who.movable {
-		l.noteBegun()
+		r.noteBegun()
 		return
 	}
-	l.lone = &who
-	l.delaySearch(l.host.Clock.Micros())
+	r.lone = who
+	r.delaySearch(l.host.Clock.Micros())
 }
 
 // noteAttempt ends the search if the lone player's session joins again and is no longer movable,
 // as when a reloaded game joins by id.
-func (l *loop) noteAttempt(who *Applicant) {
-	isLone := l.lone != nil && l.lone.Session == who.Session
+func (r *reseater) noteAttempt(who *Applicant) {
+	isLone := r.lone != nil && r.lone.Session == who.Session
 	if isLone && !who.movable {
-		l.noteBegun()
+		r.noteBegun()
 	}
 }
 
 // delaySearch sets the time of the next search. The interval differs between matches, so that two
 // that have refused each other in step 3 do not collide again.
-func (l *loop) delaySearch(now int64) {
+func (r *reseater) delaySearch(now int64) {
 	// The id's last byte, which is random, picks a fraction of searchEvery.
-	spread := searchEvery * time.Duration(l.ID[len(l.ID)-1]) / 256
-	l.searchAt = now + (searchEvery + spread).Microseconds()
+	spread := searchEvery * time.Duration(r.l.record.ID[len(grid.ID{})-1]) / 256
+	r.searchAt = now + (searchEvery + spread).Microseconds()
 }
 
 // isLoneWaiting reports whether the lone player is connected, and nobody else is on the way.
-func (l *loop) isLoneWaiting() bool {
-	if l.lone == nil || len(l.present) != 1 || l.endErr != nil {
+func (r *reseater) isLoneWaiting() bool {
+	all := r.l.roster
+	if r.lone == nil || r.l.endErr != nil || !all.IsPlaying(r.lone.Session) {
 		return false
 	}
-	_, present := l.present[l.lone.Session]
-	return present && len(l.awaySince)+len(l.kicked)+len(l.reserved) == 0
+	isAlone := all.Players() == 1 && all.Seats() == 1 && !all.IsAwaited(r.lone.User)
+	return isAlone && all.Away()+all.Kicked() == 0
 }
 
-// reseatIfAlone advances the search. It does not block.
-func (l *loop) reseatIfAlone(now int64) {
-	if l.searching != nil {
+// advance continues the search. It does not block.
+func (r *reseater) advance(now int64) {
+	if r.searching != nil {
 		select {
-		case result := <-l.searching:
-			l.searching = nil
-			l.delaySearch(now)
-			l.continueSearch(result)
+		case result := <-r.searching:
+			r.searching = nil
+			r.delaySearch(now)
+			r.continueSearch(result)
 		default:
 		}
 		return
 	}
-	if l.lone == nil || now < l.searchAt {
+	if r.lone == nil || now < r.searchAt {
 		return
 	}
-	l.delaySearch(now)
-	if l.isLoneWaiting() && len(l.refusers) < refusersMax {
-		l.findOpenMatch()
+	r.delaySearch(now)
+	if r.isLoneWaiting() && len(r.refusers) < refusersMax {
+		r.findOpenMatch()
 	}
 }
 
-func (l *loop) continueSearch(result searchResult) {
-	l.refusers = result.refusers
+func (r *reseater) continueSearch(result searchResult) {
+	r.refusers = result.refusers
 	switch {
-	case !result.found || !l.isLoneWaiting():
-		l.moving = false
-	case !l.moving:
-		l.moving = true
-		l.findSeat()
+	case !result.found || !r.isLoneWaiting():
+		r.moving = false
+	case !r.moving:
+		r.moving = true
+		r.findSeat()
 	default:
-		l.moved = true
-		l.kickWith(l.lone.Session, session.Ending{Cause: session.Reseated})
-		l.noteBegun()
+		r.moved = true
+		dispatcher{r.l}.kick(r.lone.Session, session.Ending{Cause: session.Reseated})
+		r.noteBegun()
 	}
 }
 
 // findOpenMatch starts step 1.
-func (l *loop) findOpenMatch() {
-	calls := l.host.slots()
-	refusers := l.refusers
-	r := lobby.Request{Lobby: l.lobby, Users: []grid.ID{l.lone.User},
-		Skip: append(slices.Clone(refusers), l.ID)}
-	l.search(func(ctx context.Context) searchResult {
-		found, _ := lobby.HasOpen(ctx, calls, r) // the search is repeated anyway
+func (r *reseater) findOpenMatch() {
+	calls := r.l.host.slots()
+	refusers := r.refusers
+	q := lobby.Request{Lobby: r.l.record.lobby, Users: []grid.ID{r.lone.User},
+		Skip: append(slices.Clone(refusers), r.l.record.ID)}
+	r.search(func(ctx context.Context) searchResult {
+		found, _ := lobby.HasOpen(ctx, calls, q) // the search is repeated anyway
 		return searchResult{found, refusers}
 	})
 }
 
 // findSeat starts step 3.
-func (l *loop) findSeat() {
-	calls := l.host.slots()
-	m := &move{*l.lone, slices.Clone(l.refusers)}
-	r := &PlayRequest{Module: l.Module, Users: []grid.ID{l.lone.User}, Except: l.ID}
-	l.search(func(ctx context.Context) searchResult {
+func (r *reseater) findSeat() {
+	calls, own := r.l.host.slots(), &r.l.record
+	m := &move{*r.lone, own.lobby, slices.Clone(r.refusers)}
+	q := &PlayRequest{Module: own.Module, Users: []grid.ID{r.lone.User}, Except: own.ID}
+	r.search(func(ctx context.Context) searchResult {
 		ctx = context.WithValue(ctx, moveKey{}, m)
-		_, err := call.Do(ctx, calls, grid.Caller{Server: true, Script: true}, Play, r)
+		_, err := call.Do(ctx, calls, grid.Caller{Server: true, Script: true}, Play, q)
 		return searchResult{err == nil, m.refusers}
 	})
 }
 
 // search runs a step in the background. The step must not use the loop.
-func (l *loop) search(step func(context.Context) searchResult) {
+func (r *reseater) search(step func(context.Context) searchResult) {
+	l := r.l
 	result := make(chan searchResult, 1)
-	l.searching = result
+	r.searching = result
 	l.host.done.Go(func() {
 		ctx, cancel := context.WithTimeout(l.host.ctx, commandTimeout)
 		defer cancel()
@@ -178,23 +181,21 @@ func (l *loop) search(step func(context.Context) searchResult) {
 	})
 }
 
-// saveLone encodes the lone player, who is always movable. A match that is saved without one counts
+// save encodes the lone player, who is always movable. A match that is saved without one counts
 // as begun, because earlier releases do not record that.
-func (l *loop) saveLone() string {
-	if l.lone == nil {
+func (r *reseater) save() string {
+	if r.lone == nil {
 		return ""
 	}
-	who := *l.lone
-	who.Peer.Addr = "" // as in saveAttempts, addresses are not stored
-	return string(who.append(nil))
+	return string(r.lone.appendSaved(nil))
 }
 
-func (l *loop) restoreLone(saved string) {
+func (r *reseater) restore(saved string) {
 	who, err := readApplicant(new(pack.NewCursor([]byte(saved))))
 	if err != nil {
-		l.noteBegun()
+		r.noteBegun()
 		return
 	}
-	l.lone = &who
-	l.delaySearch(l.host.Clock.Micros())
+	r.lone = &who
+	r.delaySearch(r.l.host.Clock.Micros())
 }

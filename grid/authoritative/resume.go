@@ -17,8 +17,8 @@ var errLost = errors.New("the match was lost with its node and has no checkpoint
 func (l *loop) resume() error {
 	last := l.record
 	l.record.host = l.host.Cluster.Self()
-	l.epoch = last.epoch + 1
-	l.version = 0
+	l.record.epoch = last.epoch + 1
+	l.record.version = 0
 	// Claim before asking for the state. The slot then refuses the previous host's commands (I2),
 	// so the checkpoint in the reply is the last one.
 	reply, err := call.Reply[claimReply](l.host.command(kindClaim, &change{record: l.record}))
@@ -49,9 +49,9 @@ func (l *loop) resume() error {
 		return err
 	}
 	l.host.resumed.Add(1)
-	l.changed = true
+	l.attendance.isStale = true
 	if !whole && l.endErr == nil {
-		l.Broadcast(match.DataEvent{OpCode: OpResumed, Reliable: true,
+		l.output.send(match.DataEvent{OpCode: OpResumed, Reliable: true,
 			Data: fmt.Appendf(nil, `{"reason":"resumed","tick":%d}`, l.tick)}, nil)
 	}
 	return nil
@@ -87,7 +87,7 @@ func (l *loop) askLastHost(last *record, hasCheckpoint bool) ([]byte, error) {
 	}
 	for until := l.host.Clock.Micros() + patience.Microseconds(); ; {
 		saved, err := l.host.ask(ctx, last.host.Node(),
-			pack.AppendUint(newMessage(askHandOver, l.ID, 1), last.epoch))
+			pack.AppendUint(newMessage(askHandOver, l.record.ID, 1), last.epoch))
 		mayRetry := fault.CodeOf(err) == fault.Unavailable && l.host.Clock.Micros() < until
 		if !mayRetry || !l.host.pause(ctx, retryDelay) {
 			return saved, err
@@ -97,11 +97,11 @@ func (l *loop) askLastHost(last *record, hasCheckpoint bool) ([]byte, error) {
 
 // handOver stops the loop and returns the match's encoded state, to be sent to the new host.
 func (l *loop) handOver(epoch uint64) ([]byte, error) {
-	if epoch != l.epoch {
+	if epoch != l.record.epoch {
 		return nil, errElsewhere
 	}
-	l.advanceClock(l.host.Clock.Micros())
-	l.endErr = l.giveUp()
+	l.clock.advanceTo(l.host.Clock.Micros())
+	l.endErr = l.lease.giveUp()
 	saved, err := l.save()
 	if err != nil && l.rules.Ends {
 		l.log().Error("cannot move the match", "error", err)

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative/roster"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/session"
 )
@@ -16,94 +18,146 @@ import (
 //
 //codec:generate append=.append decode=.decode
 type savedMatch struct {
-	tick                      int64
-	label                     string
-	interval                  int64 // between checkpoints, in µs
-	present, accepted, kicked []Player
-	state                     []byte         `codec:"view"`
-	away, expired             []Player       `codec:"omitempty"`
-	ending                    session.Ending `codec:"inline"` // has a cause if the match has ended
-	attempts                  string         `codec:"omitempty"`
-	paced                     []Player       `codec:"omitempty"`
-	seats                     *savedSeats    `codec:"omitempty"`
-	code                      Code           `codec:"inline"`
-	callers                   []caller       `codec:"omitempty"`
+	tick              int64
+	label             string
+	interval          int64 // between checkpoints, in µs
+	present, accepted []partyPlayer
+	kicked            []Player
+	state             []byte         `codec:"view"`
+	away, expired     []Player       `codec:"omitempty"`
+	ending            session.Ending `codec:"inline"` // has a cause if the match has ended
+	attempts          string         `codec:"omitempty"`
+	paced             []Player       `codec:"omitempty"`
+	seats             *savedSeats    `codec:"omitempty"`
+	code              Code           `codec:"inline"`
+	callers           []caller       `codec:"omitempty"`
 	// A sleeping match has matchClock's fields. clockAt is 0 if the match has not run since.
 	passed, clockAt int64 `codec:"omitempty"`
 	ends            bool  `codec:"omitempty"` // see Rules
 	step            *step `codec:"omitempty"`
+	// Format 7 ends here, and skips the rest.
+	visitors []grid.ID  `codec:"omitempty"`
+	held     []heldSeat `codec:"omitempty"`
+}
+
+// savedSeats is the part of a savedMatch that the list of present players does not imply.
+//
+//codec:generate append=.append decode=.decode
+type savedSeats struct {
+	locked   bool
+	reserved []grid.ID // including the held ones
+	unwanted []grid.ID
+	lone     string `codec:"omitempty"` // see reseater.save
+}
+
+type heldSeat struct {
+	user grid.ID
+	lost grid.SessionID
 }
 
 // save encodes the match as a savedMatch.
 func (l *loop) save() ([]byte, error) {
-	state, err := l.handlerState()
+	state, err := l.steps.handlerState()
 	if err != nil {
 		return nil, err
 	}
-	m := l.describe(state)
-	return m.append(nil), nil
+	return l.encode(state), nil
 }
 
-// encode is like save for a match that has steps, but takes the handler's latest saved state.
-func (l *loop) encode() []byte {
-	m := l.describe(l.state)
-	return m.append(nil)
-}
-
-// handlerState returns the result of the handler's Save.
-func (l *loop) handlerState() ([]byte, error) {
-	if l.state != nil && !l.stateIsOld {
-		return l.state, nil
-	}
-	state, err := l.handler.Save()
-	err = cmp.Or(err, checkSize("a state", len(state), StateBytesMax))
-	if err == nil && l.hasSteps() {
-		l.state = state
-		l.stateIsOld = false
-	}
-	return state, err
-}
-
-func (l *loop) describe(state []byte) savedMatch {
-	m := savedMatch{tick: l.tick, label: l.Label, interval: l.interval.Microseconds(),
-		present: sorted(l.present), accepted: sorted(l.accepted()), kicked: sorted(l.kicked),
-		state: state, away: l.awayPlayers(), expired: l.expired,
-		ending: session.Ending{Result: l.result}, attempts: string(l.saveAttempts()),
-		paced: l.pacedPlayers(), seats: l.saveSeats(), code: l.code(), callers: l.callers,
-		ends: l.rules.Ends, step: l.step}
+// encode returns the savedMatch for a state of the handler.
+func (l *loop) encode(state []byte) []byte {
+	m := savedMatch{tick: l.tick, label: l.record.Label, interval: l.keeper.interval.Microseconds(),
+		state: state, ending: session.Ending{Result: l.result}, code: l.code.current(),
+		callers: l.calls.callers, ends: l.rules.Ends, step: l.steps.current}
+	m.addMembers(l)
+	m.addSeats(l)
 	if l.isOver() {
 		m.ending = l.ending()
 	}
 	if l.rules.Sleeps {
-		m.passed = l.passed
+		m.passed = l.clock.passed
 	}
 	keepsRunning := l.endErr == nil && !l.stopping
 	if l.rules.Sleeps && keepsRunning {
-		m.clockAt = l.clockAt
+		m.clockAt = l.clock.at
 	}
-	return m
+	return m.append(nil)
+}
+
+// final returns the savedMatch for a node that has claimed the match just as it ended, and must
+// therefore tell the players.
+func (l *loop) final() []byte {
+	var all savedMatch
+	all.addMembers(l)
+	m := savedMatch{kicked: all.kicked, expired: all.expired, ending: l.ending()}
+	return m.append(nil)
 }
 
 // encodeFailure returns a savedMatch that ends the match, for one whose state cannot be saved.
 func (l *loop) encodeFailure() []byte {
 	m := savedMatch{ending: session.Ending{Cause: session.Failed}}
 	if l.rules.Ends {
-		m.state = l.state
-		m.code = l.code()
+		m.state = l.steps.state
+		m.code = l.code.current()
 		m.ends = true
 	}
 	return m.append(nil)
 }
 
-// accepted returns the players who were accepted but have not joined yet.
-func (l *loop) accepted() map[grid.SessionID]Player {
-	all := make(map[grid.SessionID]Player)
-	for session, a := range l.expected {
-		if a.accepted {
-			all[session] = a.Player
+// savedAttemptsMax limits the bytes of join attempts that move with a match.
+const savedAttemptsMax = 64 << 10
+
+// addMembers adds the players' sessions. The next host finds the spectators on the stream.
+func (m *savedMatch) addMembers(l *loop) {
+	var attempts []byte
+	mayUnseat := !l.attendance.handlesAway() // the handler then decides on the same attempt again
+	for _, x := range l.roster.Members(func(x *roster.Member) bool { return x.Role == roster.Player }) {
+		p := playerOfMember(x)
+		switch x.State {
+		case roster.Present:
+			m.present = append(m.present, withParty(p, x.Party))
+		case roster.Accepted:
+			m.accepted = append(m.accepted, withParty(p, x.Party))
+		}
+		if x.Kicked {
+			m.kicked = append(m.kicked, p)
+		}
+		if x.Away {
+			m.away = append(m.away, p)
+		}
+		if x.Paced && x.State >= roster.Accepted && l.sharing.isOn() {
+			m.paced = append(m.paced, Player{Session: p.Session, User: p.User})
+		}
+		if mayUnseat && len(x.Metadata)+len(x.Peer.Vars) > 0 {
+			if with := applicantOf(x).appendSaved(attempts); len(with) <= savedAttemptsMax {
+				attempts = with
+			}
 		}
 	}
-	return all
+	m.attempts = string(attempts)
+	for _, x := range l.roster.Expired() {
+		m.expired = append(m.expired, playerOfMember(&x))
+	}
+}
+
+func (m *savedMatch) addSeats(l *loop) {
+	r := l.roster
+	m.visitors = r.Visitors()
+	seats := savedSeats{locked: r.IsLocked(), lone: l.reseater.save()}
+	if l.offer.isPublic() {
+		seats.unwanted = r.Unwanted()
+	}
+	for _, user := range r.Seated() {
+		if r.IsAwaited(user) {
+			seats.reserved = append(seats.reserved, user)
+		}
+		if r.IsHeld(user) {
+			m.held = append(m.held, heldSeat{user, r.SessionOf(user)})
+		}
+	}
+	if seats.locked || len(seats.reserved)+len(seats.unwanted)+len(seats.lone) > 0 {
+		m.seats = &seats
+	}
 }
 
 // restore rebuilds the match's players and handler from a savedMatch.
@@ -114,70 +168,111 @@ func (l *loop) restore(saved []byte) error {
 		return fmt.Errorf("decode saved match: %w", err)
 	}
 	l.tick = m.tick
-	l.Label = m.label
-	l.interval = time.Duration(m.interval) * time.Microsecond
+	l.record.Label = m.label
+	l.keeper.interval = time.Duration(m.interval) * time.Microsecond
 	l.result = m.ending.Result
-	l.savedBy = m.code
-	l.matchClock = matchClock{cmp.Or(m.clockAt, l.host.Clock.Micros()), m.passed}
-	l.restorePlayers(&m)
-	l.restoreCallers(m.callers)
+	l.code.savedBy = m.code
+	l.clock.at = cmp.Or(m.clockAt, l.host.Clock.Micros())
+	l.clock.passed = m.passed
+	membersErr := m.restoreMembers(l)
+	l.calls.restore(m.callers, l.host.Clock.Micros())
 	// Before the check below, because a match that has ended needs its state and step to settle.
-	l.restoreSteps(&m, in.Rest())
-	if err := cmp.Or(endErrors[m.ending.Cause], l.restoreAttempts([]byte(m.attempts))); err != nil {
+	l.steps.restore(&m, in.Rest())
+	if err := cmp.Or(endErrors[m.ending.Cause], membersErr); err != nil {
 		return err
 	}
-	if err := l.restoreHandler(&m); err != nil {
+	if err := m.restoreHandler(l); err != nil {
 		return err
 	}
 	// The step comes first, because it may set the timer at which catchUp must stop.
-	l.repeatStep()
-	l.catchUp(m.clockAt)
+	l.steps.repeat()
+	l.ticker.catchUp(m.clockAt)
+	l.vacancy.awaitsTick = true
 	return nil
 }
 
-func (l *loop) restorePlayers(m *savedMatch) {
-	for _, p := range m.present {
-		l.present[p.Session] = p
+func (m *savedMatch) restoreMembers(l *loop) error {
+	members := map[grid.SessionID]*roster.Member{}
+	var ordered []*roster.Member
+	member := func(p Player) *roster.Member {
+		if members[p.Session] == nil {
+			members[p.Session] = &roster.Member{Session: p.Session, User: p.User, Name: p.Username}
+			ordered = append(ordered, members[p.Session])
+		}
+		return members[p.Session]
+	}
+	for state, all := range [][]partyPlayer{roster.Accepted: m.accepted, roster.Present: m.present} {
+		for _, p := range all {
+			member(p.Player).State = roster.State(state)
+			member(p.Player).Party = p.partyID()
+		}
 	}
 	for _, p := range m.kicked {
-		l.kicked[p.Session] = p
-	}
-	for _, p := range m.paced {
-		l.paced[p.Session] = true
-	}
-	for _, p := range m.accepted {
-		l.expect(Applicant{Player: p}, true)
+		member(p).Kicked = true
 	}
 	for _, p := range m.away {
-		l.awaySince[p.Session] = l.host.Clock.Micros()
+		member(p).Away = true
 	}
-	l.kicks = len(l.kicked) > 0
-	l.expired = m.expired
-}
-
-// restoreSteps needs no handler, so that a match whose code is missing stays unsettled.
-func (l *loop) restoreSteps(m *savedMatch, history []byte) {
-	l.rules.Ends = m.ends
-	l.step = m.step
-	if m.step != nil {
-		m.step.history = history
+	for _, p := range m.paced {
+		member(p).Paced = true
 	}
-	mayRunStep := m.ends || m.step != nil
-	if mayRunStep && len(m.state) > 0 {
-		l.state = m.state
+	for in := pack.NewCursor([]byte(m.attempts)); len(in.Rest()) > 0; {
+		a, err := readApplicant(&in)
+		if err != nil {
+			return fmt.Errorf("decode saved join attempt: %w", err)
+		}
+		member(a.Player).Peer = a.Peer
+		member(a.Player).Metadata = a.Metadata
 	}
+	var expired []roster.Member
+	for _, p := range m.expired {
+		expired = append(expired, roster.Member{Session: p.Session, User: p.User})
+	}
+	l.roster.RestoreHistory(m.visitors, expired)
+	// Kicked sessions come first, because the session that comes last has its user's seat.
+	for _, kicked := range []bool{true, false} {
+		for _, x := range ordered {
+			if x.Kicked == kicked {
+				l.roster.Restore(*x, l.clock.running)
+			}
+		}
+	}
+	if i := slices.IndexFunc(ordered, (*roster.Member).IsArriving); i >= 0 {
+		l.joins.waitFor(ordered[i].Session)
+	}
+	l.keeper.resendKicks()
+	return nil
 }
 
 // restoreHandler leaves no handler after a failure, because it might have a part of the state.
-func (l *loop) restoreHandler(m *savedMatch) error {
+func (m *savedMatch) restoreHandler(l *loop) error {
 	l.noteChange() // the handler may send messages, which a durable match must hold
-	err := l.open()
+	err := l.code.open()
 	if err == nil {
-		l.restoreSeats(m.seats)
+		m.restoreSeats(l)
+		l.attendance.lacksHeldSeats = len(m.visitors) == 0
 		err = l.handler.Restore(l.tick, l.settings(), m.state)
+		l.attendance.lacksHeldSeats = false
 	}
 	if err != nil && !errors.Is(err, ErrOver) {
-		l.closeHandler()
+		l.code.closeHandler()
 	}
 	return err
+}
+
+// restoreSeats needs the handler's rules.
+func (m *savedMatch) restoreSeats(l *loop) {
+	seats := cmp.Or(m.seats, new(savedSeats))
+	l.offer.mustReport = true
+	l.reseater.restore(seats.lone)
+	l.roster.SetLocked(seats.locked)
+	for _, user := range seats.unwanted { // first, because that frees a user's seat
+		l.roster.TurnAway(user)
+	}
+	for _, user := range seats.reserved {
+		l.roster.Reserve(user, l.clock.running)
+	}
+	for _, s := range m.held {
+		l.attendance.holdAfterDowntime(s.user, s.lost)
+	}
 }

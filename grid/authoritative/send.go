@@ -14,27 +14,31 @@ import (
 )
 
 // The types of messages between hosts. A message starts with one byte for its type. The rest is a
-// sequence of DataEvents for tellData, and [match id, fields…] for all other types.
+// sequence of DataEvents for tellData and tellReturned, and [match id, fields…] for the others.
 //
 // A reply starts with a status byte. On success the byte is 0 and the result follows. On failure it
 // is 1 and the error follows.
 const (
-	tellData    byte = iota + 1
-	askLoad          // carries a handler's name, and returns Host.loadFor
-	askCreate        // starts a match; carries a CreateRequest
-	askJoin          // a join attempt; carries an Applicant, returns a JoinReply
-	askSignal        // carries a signal's data and returns the handler's answer
-	askHandOver      // carries the previous host's epoch and returns the saved match
-	askWithdraw      // reports that an accepted session failed to join
-	askState         // returns the tick, followed by the match's state as JSON
-	askParts         // returns SharedParts as JSON
-	askCreateIn      // like askCreate, followed by the key of the match's lobby
-	askSeats         // reserves seats; carries the users' IDs
-	askAdmit         // like askSeats, if the handler accepts one of the users; carries an admission
-	askStop          // ends the match for an operator
-	askJoined        // waits until the handler has seen a session join, and returns its error
-	askSettle        // runs Ended again for an operator
-	askDiscard       // deletes an unsettled match
+	tellData     byte = iota + 1
+	askLoad           // carries a handler's name, and returns Host.loadFor
+	askCreate         // starts a match; carries a CreateRequest
+	askJoin           // a join attempt; carries an Applicant, returns a JoinReply
+	askSignal         // carries a signal's data and returns the handler's answer
+	askHandOver       // carries the previous host's epoch and returns the saved match
+	askWithdraw       // reports that an accepted session failed to join
+	askState          // returns the tick, followed by the match's state as JSON
+	askParts          // returns SharedParts as JSON
+	askCreateIn       // like askCreate, followed by the key of the match's lobby
+	askSeats          // reserves seats; carries the users' IDs
+	askAdmit          // like askSeats, if the handler accepts one of the users; carries an admission
+	askStop           // ends the match for an operator
+	askJoined         // waits until the handler has seen a session join, and returns its error
+	askSettle         // runs Ended again for an operator
+	askDiscard        // deletes an unsettled match
+	tellReturned      // inputs whose match does not run on the sender
+	askRecall         // carries a slot, and whether it has moved; follows the inputs that it returns
+	askDeliver        // carries a slot and its inputs, and succeeds only on its leader
+	askWatch          // like askJoin for a spectator, followed by the code
 )
 
 // newMessage returns the header of a message about a match. fields is the number of fields after
@@ -105,7 +109,7 @@ func (h *Host) ask(ctx context.Context, node uint32, message []byte) ([]byte, er
 	case 0:
 		return nil, errElsewhere
 	case h.Cluster.Self().Node():
-		h.Take(message, func(answer []byte) { came <- outcome{answer, nil} })
+		h.Take(node, message, func(answer []byte) { came <- outcome{answer, nil} })
 	default:
 		h.Cluster.Call(node, bytes.Clone(message),
 			func(answer []byte, err error) { came <- outcome{bytes.Clone(answer), err} })

@@ -5,7 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/thronggrid/throng/grid/fault"
@@ -15,7 +15,7 @@ import (
 // A match with Rules.Ends is settled before its record is deleted:
 //
 //  1. Its last state is stored, so that no crash can continue the game or end it differently.
-//  2. Ended runs as a step (journal.go), on whichever node hosts the match.
+//  2. Ended runs as a step (steps.go), on whichever node hosts the match.
 //  3. The match is closed: its players are dismissed, and only its record remains.
 //  4. If Ended has failed, it runs again from the last state. After EndedAttemptsMax failures, the
 //     match is unsettled, and waits for an operator (unsettled.go).
@@ -48,45 +48,58 @@ const (
 	failureBytes = 1000
 )
 
+// settler ends a match, and runs its Ended.
+type settler struct {
+	l *loop
+	// Any goroutine may read these.
+	isOutOfSight atomic.Bool               // the match has ended, and is being settled
+	unsettled    atomic.Pointer[Unsettled] // nil unless it waits for an operator
+}
+
+// shorten cuts off an error's text that is kept with a match.
+func shorten(text string) string { return fmt.Sprintf("%.*s", failureBytes, text) }
+
 // storeEnding stores the last state of a match that has steps, and sends the held output. It
 // reports whether this node still owns the match.
-func (l *loop) storeEnding() bool {
-	isCurrent := l.saveLastState()
-	if l.rules.Ends && l.step == nil {
-		l.step = l.newEndedStep()
+func (x *settler) storeEnding() bool {
+	l := x.l
+	isCurrent := x.saveLastState()
+	if l.rules.Ends && l.steps.current == nil {
+		l.steps.current = x.newEndedStep()
 	}
-	final := l.encodeWithHistory()
+	final := l.steps.encodeWithHistory()
 	// Before storeNow, which can block: a node that takes over meanwhile gets the ending at once.
 	l.inbox.setFinal(final)
-	if l.storeNow(final) != nil {
+	if l.keeper.storeNow(final) != nil {
 		l.inbox.close(errElsewhere)
-		l.awaitHandOver()
+		l.lease.awaitHandOver()
 		return false
 	}
 	l.inbox.beginSettling()
-	l.unsaved = false
+	l.keeper.unsaved = false
 	if isCurrent {
-		l.releaseHeld(nil)
+		l.output.release(nil)
 	} else {
-		l.releaseHeld(errUnsaved)
+		l.output.release(errUnsaved)
 	}
 	return true
 }
 
-func (l *loop) endReason() string { return endReasons[l.ending().Cause] }
+func (x *settler) endReason() string { return endReasons[x.l.ending().Cause] }
 
-func (l *loop) newEndedStep() *step {
-	return l.newStep(callback{kind: endedCallback, text: l.endReason()})
+func (x *settler) newEndedStep() *step {
+	return x.l.steps.newStep(callback{kind: endedCallback, text: x.endReason()})
 }
 
-// saveLastState reports whether l.state is current. If not, the handler's state cannot be saved,
+// saveLastState reports whether the saved state is current. If not, the handler's state cannot be saved,
 // and an earlier one has to do if Ended must run again.
-func (l *loop) saveLastState() bool {
+func (x *settler) saveLastState() bool {
+	l := x.l
 	if l.handler == nil {
 		return true
 	}
 	err := guard(func() error {
-		_, err := l.handlerState()
+		_, err := l.steps.handlerState()
 		return err
 	})
 	if err != nil {
@@ -95,44 +108,38 @@ func (l *loop) saveLastState() bool {
 	return err == nil
 }
 
-func (l *loop) encodeWithHistory() []byte {
-	if l.step == nil {
-		return l.encode()
-	}
-	return slices.Concat(l.encode(), l.step.history)
-}
-
 // settle closes the match and runs Ended, until the record is deleted or another node continues.
-func (l *loop) settle() {
-	s := l.step
-	closeNow := l.closeSoon()
+func (x *settler) settle() {
+	s := x.l.steps.current
+	closeNow := x.closeSoon()
 	defer closeNow()
 	for s.attempts < EndedAttemptsMax {
-		err := l.tryEnded(s)
+		err := x.tryEnded(s)
 		if errors.Is(err, errNotOwner) {
 			return
 		}
 		closeNow()
 		if err == nil {
-			_ = l.remove(&change{record: l.record})
+			_ = x.remove(&change{record: x.l.record})
 			return
 		}
 		isLast := s.attempts >= EndedAttemptsMax
-		if !isLast && !l.awaitOperator(s, endedDelay<<(s.attempts-1)) {
+		if !isLast && !x.awaitOperator(s, endedDelay<<(s.attempts-1)) {
 			return
 		}
 	}
 	closeNow()
-	l.keepUnsettled(s)
+	x.keepUnsettled(s)
 }
 
 // closeSoon closes the match after closeAfter. Its result closes it at once, and waits for that.
-func (l *loop) closeSoon() (closeNow func()) {
-	l.isOutOfSight.Store(true)
-	if l.closed {
+func (x *settler) closeSoon() (closeNow func()) {
+	l := x.l
+	x.isOutOfSight.Store(true)
+	if l.record.closed {
 		return func() {}
 	}
-	farewell := l.farewell()
+	farewell := x.farewell()
 	hasFailed := l.hasFailed()
 	waiting, stopWaiting := context.WithCancel(l.host.ctx)
 	closed := make(chan struct{})
@@ -149,23 +156,25 @@ func (l *loop) closeSoon() (closeNow func()) {
 
 // tryEnded runs Ended once. A failure is counted and stored, and the next attempt gets a new
 // handler. The error is errNotOwner if another node must continue.
-func (l *loop) tryEnded(s *step) error {
-	err := guard(func() error { return l.runEnded(s) })
+func (x *settler) tryEnded(s *step) error {
+	l := x.l
+	err := guard(func() error { return x.runEnded(s) })
 	if err == nil || errors.Is(err, errNotOwner) {
 		return err
 	}
 	s.attempts++
-	s.failure = fmt.Sprintf("%.*s", failureBytes, fault.Of(err).Message)
+	s.failure = shorten(fault.Of(err).Message)
 	l.host.endedFailures.Add(1)
 	l.log().Warn("a match's ended has failed", "attempt", s.attempts, "error", err)
-	l.closeHandler()
-	l.step = s
-	return cmp.Or(l.storeNow(l.encodeWithHistory()), err)
+	l.code.closeHandler()
+	l.steps.current = s
+	return cmp.Or(l.keeper.storeNow(l.steps.encodeWithHistory()), err)
 }
 
-func (l *loop) runEnded(s *step) error {
+func (x *settler) runEnded(s *step) error {
+	l := x.l
 	if l.handler == nil {
-		if err := l.reload(); err != nil {
+		if err := l.steps.reload(); err != nil {
 			return err
 		}
 	}
@@ -173,11 +182,11 @@ func (l *loop) runEnded(s *step) error {
 		return fault.New(fault.FailedPrecondition, "this version of the match has no ended")
 	}
 	if s.kind != endedCallback {
-		if err := l.finishLastStep(s); err != nil {
+		if err := x.finishLastStep(s); err != nil {
 			return err
 		}
 	}
-	_, err := l.runStep(s)
+	_, err := l.steps.run(s)
 	if errors.Is(err, ErrOver) {
 		return nil
 	}
@@ -186,17 +195,18 @@ func (l *loop) runEnded(s *step) error {
 
 // finishLastStep runs a step that was pending when the match failed to resume, so that Ended's
 // state accounts for its writes. It then turns the step into the one for Ended.
-func (l *loop) finishLastStep(s *step) error {
-	_, err := l.runStep(s)
-	if isUnfinished := l.step != nil; isUnfinished {
+func (x *settler) finishLastStep(s *step) error {
+	l := x.l
+	_, err := l.steps.run(s)
+	if isUnfinished := l.steps.current != nil; isUnfinished {
 		return err
 	}
-	l.stateIsOld = true
-	if _, err := l.handlerState(); err != nil {
+	l.steps.stateIsOld = true
+	if _, err := l.steps.handlerState(); err != nil {
 		return err
 	}
 	attempts := s.attempts
-	*s = *l.newEndedStep()
+	*s = *x.newEndedStep()
 	s.attempts = attempts
 	return nil
 }

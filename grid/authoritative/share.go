@@ -3,9 +3,9 @@ package authoritative
 import (
 	"context"
 	"encoding/json"
-	"maps"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative/roster"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/share"
 )
@@ -25,129 +25,149 @@ type RateSharer interface {
 	ShareRate() int
 }
 
-// sharing is the state of a match whose handler shares.
+// sharing sends a match's shared state to its players and spectators.
 type sharing struct {
-	hub   *share.Hub              // nil for other matches
-	every int64                   // ticks between two calls of Share
-	paced map[grid.SessionID]bool // the sessions that joined with JoinRequest.Paced
+	l        *loop
+	hub      *share.Hub // nil unless the handler shares
+	every    int64      // ticks between two calls of Share
+	sharedAt int64      // in µs
 	// unshared means that the parts or the viewers may have changed since the handler last shared.
 	unshared bool
 	warned   bool // the hub's warning has been logged
 	misused  bool // the handler has broadcast with a reserved op code
 }
 
-// startSharing prepares a match that has been created or restored.
-func (l *loop) startSharing() {
-	s, is := l.handler.(Sharer)
-	if !is {
+func shares(h Handler) bool {
+	s, is := h.(Sharer)
+	if is {
+		_, is = s.Shares()
+	}
+	return is
+}
+
+func (s *sharing) isOn() bool { return s.hub != nil }
+
+// start prepares a match that has been created or restored.
+func (s *sharing) start() {
+	l := s.l
+	if !shares(l.handler) {
 		return
 	}
-	decimals, shares := s.Shares()
-	if !shares {
-		return
+	decimals, _ := l.handler.(Sharer).Shares()
+	s.unshared = true
+	s.every = 1
+	if r, is := l.handler.(RateSharer); is && r.ShareRate() > 0 {
+		s.every = int64(max(1, divideRounding(l.record.Rate, r.ShareRate())))
 	}
-	l.unshared = true
-	l.every = 1
-	if r, is := s.(RateSharer); is && r.ShareRate() > 0 {
-		l.every = int64(max(1, divideRounding(l.Rate, r.ShareRate())))
-	}
-	rate := divideRounding(l.Rate, int(l.every))
-	l.hub = share.NewHub(share.Options{Decimals: decimals, Rate: rate, Epoch: l.epoch,
+	rate := divideRounding(l.record.Rate, int(s.every))
+	s.hub = share.NewHub(share.Options{Decimals: decimals, Rate: rate, Epoch: l.record.epoch,
 		Send: func(op int64, frame []byte, to []grid.SessionID) {
-			l.send(match.DataEvent{OpCode: op, Data: frame, Reliable: true}, to)
+			l.output.send(match.DataEvent{OpCode: op, Data: frame, Reliable: true}, to)
 		}})
-	for _, p := range sorted(l.present) {
-		l.syncViewer(p)
+	for _, m := range l.roster.Members((*roster.Member).IsSeated) {
+		s.syncViewer(m.Session)
 	}
 }
 
 func divideRounding(a, b int) int { return (a + b/2) / b }
 
-func (l *loop) isShareDue(at int64) bool {
+func (s *sharing) isDue(at int64) bool {
+	l := s.l
 	switch {
-	case l.hub == nil:
+	case s.hub == nil:
 		return false
-	case l.every == 1 || len(l.answers) > 0:
+	case s.every == 1 || len(l.calls.answers) > 0:
 		return true
 	case l.rules.Sleeps: // its ticks are irregular
-		return at-l.sharedAt >= l.every*l.period() || l.hub.IsBeatDue()
+		return at-s.sharedAt >= s.every*l.ticker.period() || s.hub.IsBeatDue()
 	}
-	return l.tick%l.every == 0
+	return l.tick%s.every == 0
 }
 
-// notePaced records how an accepted session reads shared state. A paced session that joins again
-// has lost its copy, for example in a reload.
-func (l *loop) notePaced(who *Applicant) {
-	if !who.paced {
-		delete(l.paced, who.Session)
+// hasFramesToSend reports whether the match has shared state to send, or answers that wait for it.
+func (s *sharing) hasFramesToSend() bool {
+	if s.hub == nil {
+		return false
+	}
+	return s.unshared || s.hub.IsBusy() || len(s.l.calls.answers) > 0
+}
+
+// isBehind reports whether a session waits for frames that will follow.
+func (s *sharing) isBehind(session grid.SessionID) bool {
+	return s.l.endErr == nil && s.hub != nil && s.hub.IsBehind(session)
+}
+
+// beat makes this tick send each session a frame.
+func (s *sharing) beat() {
+	if s.hub != nil {
+		s.hub.Beat()
+	}
+}
+
+// receive handles an input with a reserved op code, and reports whether it had one.
+func (s *sharing) receive(in *Input) bool {
+	if s.hub == nil || !share.Reserved(in.OpCode) {
+		return false
+	}
+	s.hub.Receive(in.Session, in.OpCode, in.Data)
+	return true
+}
+
+// permits reports whether the handler may send an op code. If not, the next frame ends the match.
+func (s *sharing) permits(op int64) bool {
+	isReserved := s.hub != nil && share.Reserved(op)
+	s.misused = s.misused || isReserved
+	return !isReserved
+}
+
+func (s *sharing) reconnected(session grid.SessionID) {
+	if s.hub != nil {
+		s.hub.Reconnected(session)
+	}
+}
+
+// syncViewer starts or stops the frames of a session that has joined, left or been kicked.
+func (s *sharing) syncViewer(session grid.SessionID) {
+	if s.hub == nil {
 		return
 	}
-	l.paced[who.Session] = true
-	if p, joined := l.present[who.Session]; joined {
-		l.syncViewer(p)
-	}
-}
-
-// forgetPaced forgets the sessions that are neither on the stream nor expected.
-func (l *loop) forgetPaced(onStream map[grid.SessionID]Player) {
-	maps.DeleteFunc(l.paced, func(s grid.SessionID, _ bool) bool {
-		_, expected := l.expected[s]
-		return !expected && onStream[s] == Player{}
-	})
-}
-
-// pacedPlayers returns the paced players for a savedMatch.
-func (l *loop) pacedPlayers() (all []Player) {
-	if l.hub == nil {
-		return nil
-	}
-	for _, p := range sorted(l.present) {
-		if l.paced[p.Session] {
-			all = append(all, Player{Session: p.Session, User: p.User})
-		}
-	}
-	return all
-}
-
-func (l *loop) viewerReconnected(s grid.SessionID) {
-	if l.hub != nil {
-		l.hub.Reconnected(s)
-	}
-}
-
-// syncViewer starts or stops the frames of a player who has joined, left or been kicked.
-func (l *loop) syncViewer(p Player) {
-	l.unshared = true
-	switch {
-	case l.hub == nil:
-	case l.present[p.Session] == Player{} || l.kicked[p.Session] != Player{}:
-		l.hub.Leave(p.Session)
-	case l.paced[p.Session]:
-		l.hub.JoinPaced(p.Session, p.User)
-	default:
-		l.hub.Join(p.Session, p.User)
-	}
-}
-
-// share sends the players their parts of the state at the given time, in µs.
-func (l *loop) share(at int64) {
-	if l.hub == nil {
+	m := s.l.roster.Member(session)
+	if m == nil || m.State != roster.Present || m.Kicked {
+		s.hub.Leave(session)
 		return
 	}
-	l.sharedAt = at
+	s.unshared = true
+	user := m.User
+	if m.Role == roster.Spectator {
+		user = grid.ID{} // no player has this id, so it gets only the parts for everyone
+	}
+	if m.Paced {
+		s.hub.JoinPaced(session, user)
+	} else {
+		s.hub.Join(session, user)
+	}
+}
+
+// share sends the viewers their parts of the state at the given time, in µs.
+func (s *sharing) share(at int64) {
+	l := s.l
+	if s.hub == nil {
+		return
+	}
+	s.sharedAt = at
 	tick := max(l.tick-1, 0)
 	isLast := l.endErr != nil
-	if !l.unshared && !isLast {
-		l.hub.Repeat(tick, at/1000)
+	if !s.unshared && !isLast {
+		s.hub.Repeat(tick, at/1000)
 		return
 	}
-	l.unshared = false
+	s.unshared = false
 	err := share.ErrReserved
-	if !l.misused {
-		err = l.hub.Tick(tick, at/1000, isLast, l.collect)
+	if !s.misused {
+		err = s.hub.Tick(tick, at/1000, isLast, l.handler.(Sharer).Share)
 	}
-	if warning := l.hub.Warning(); warning != nil && !l.warned {
-		l.warned = true
+	if warning := s.hub.Warning(); warning != nil && !s.warned {
+		s.warned = true
 		l.log().Warn("a match shares a value that JSON cannot hold", "error", warning)
 	}
 	if l.endErr == nil {
@@ -156,8 +176,6 @@ func (l *loop) share(at int64) {
 		l.log().Error("cannot share a match's last state", "error", err)
 	}
 }
-
-func (l *loop) collect(p *share.Parts) error { return l.handler.(Sharer).Share(p) }
 
 // SharedParts describes what a match shared in its latest tick.
 type SharedParts struct {
@@ -177,10 +195,10 @@ func InspectParts(ctx context.Context, hosts grid.Matches, id grid.ID) (p Shared
 	return p, err
 }
 
-func (l *loop) inspectParts() ([]byte, error) {
+func (s *sharing) inspect() ([]byte, error) {
 	var p SharedParts
-	if l.hub != nil {
-		p.Parts, p.Total = l.hub.Describe(2 * PlayersMax)
+	if s.hub != nil {
+		p.Parts, p.Total = s.hub.Describe(2 * PlayersMax)
 	}
 	return json.Marshal(p)
 }

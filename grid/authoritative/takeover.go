@@ -2,7 +2,6 @@ package authoritative
 
 import (
 	"context"
-	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
@@ -62,15 +61,20 @@ func (h *Host) adoptMatches(slots *grid.SlotSet) (unread grid.SlotSet) {
 			unread.Add(slot)
 			continue
 		}
-		all, err := h.records(ctx, slot)
-		if err != nil {
+		if h.adopt(ctx, slot) != nil {
 			unread.Add(slot)
-		}
-		for _, r := range all {
-			h.start(r, (*loop).resume)
 		}
 	}
 	return unread
+}
+
+// adopt starts a loop for each match of a slot that has none on this node.
+func (h *Host) adopt(ctx context.Context, slot grid.Slot) error {
+	all, err := h.records(ctx, slot)
+	for _, r := range all {
+		h.start(r, (*loop).resume)
+	}
+	return err
 }
 
 func (h *Host) notify(slots *grid.SlotSet, n notices) {
@@ -94,34 +98,4 @@ func (h *Host) records(ctx context.Context, slot grid.Slot) (all []record, _ err
 		all = append(all, c.record)
 	}
 	return all, nil
-}
-
-// confirm rereads the match's record and reports whether this loop still owns the match. Another
-// leader may have claimed or ended it, and players may have joined or left.
-func (l *loop) confirm() bool {
-	stored, found, err := l.readRecord()
-	if err != nil {
-		return false
-	}
-	l.unconfirmed = false
-	l.changed = true
-	switch {
-	case !found:
-		l.endErr = errNotOwner
-	case stored.epoch != l.epoch:
-		l.claimed = l.host.Clock.Micros() // the new host may soon request a handover
-	}
-	return l.endErr == nil && l.claimed == 0
-}
-
-// readRecord returns the match's stored record, without the checkpoint.
-func (l *loop) readRecord() (_ record, found bool, _ error) {
-	ctx, cancel := context.WithTimeout(l.host.ctx, readTimeout)
-	defer cancel()
-	all, err := l.host.records(ctx, l.slot)
-	i := slices.IndexFunc(all, func(r record) bool { return r.ID == l.ID })
-	if i < 0 {
-		return record{}, false, err
-	}
-	return all[i], true, nil
 }

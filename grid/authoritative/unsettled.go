@@ -32,7 +32,7 @@ type Unsettled struct {
 // Unsettled iterates over this node's unsettled matches, in no particular order.
 func (h *Host) Unsettled(yield func(Unsettled) bool) {
 	h.loops.Range(func(_, l any) bool {
-		u := l.(*loop).unsettled.Load()
+		u := l.(*loop).settler.unsettled.Load()
 		return u == nil || yield(*u)
 	})
 }
@@ -59,41 +59,44 @@ func askAfterEnd(ctx context.Context, hosts grid.Matches, id grid.ID, what byte)
 var errRunning = fault.New(fault.FailedPrecondition, "the match is still running")
 
 // keepUnsettled waits for an operator.
-func (l *loop) keepUnsettled(s *step) {
+func (x *settler) keepUnsettled(s *step) {
+	l := x.l
 	count := l.host.unsettled.Add(1)
 	defer l.host.unsettled.Add(-1)
-	l.dropHandler()
+	l.code.dropHandler()
 	if count <= UnsettledPerNodeMax {
-		l.describeUnsettled(s)
+		x.describeUnsettled(s)
 		l.log().Error("a match is unsettled, because its ended keeps failing; "+
 			"see 'throng admin match list --unsettled'", "error", s.failure)
 		age := time.Duration(max(l.host.Clock.Micros()-s.at, 0)) * time.Microsecond
-		if !l.awaitOperator(s, max(UnsettledTimeMax-age, operatorTime)) {
+		if !x.awaitOperator(s, max(UnsettledTimeMax-age, operatorTime)) {
 			return
 		}
 	}
 	l.log().Error("an unsettled match is discarded, because it is too old or there are too many",
 		"error", s.failure)
-	_ = l.remove(&change{record: l.record})
+	_ = x.remove(&change{record: l.record})
 }
 
-func (l *loop) describeUnsettled(s *step) {
-	l.unsettled.Store(&Unsettled{ID: l.ID, Module: l.Module, Version: l.savedBy.Version,
-		Reason: l.endReason(), EndedAt: time.UnixMicro(s.at), Error: s.failure})
+func (x *settler) describeUnsettled(s *step) {
+	l := x.l
+	x.unsettled.Store(&Unsettled{ID: l.record.ID, Module: l.record.Module, Version: l.code.savedBy.Version,
+		Reason: x.endReason(), EndedAt: time.UnixMicro(s.at), Error: s.failure})
 }
 
 // awaitOperator serves the requests about a match that has ended, for up to the given time. It
 // reports whether the match is still this loop's to settle.
-func (l *loop) awaitOperator(s *step, d time.Duration) bool {
+func (x *settler) awaitOperator(s *step, d time.Duration) bool {
+	l := x.l
 	expiry := clock.NewAlarm(l.host.Clock, d)
 	defer expiry.Stop()
 	for {
 		news, requests := l.inbox.take()
-		if !l.serveOperator(s, requests) {
+		if !x.serveOperator(s, requests) {
 			return false
 		}
 		l.stopping = l.stopping || news&nodeStops != 0
-		if l.mustStopSettling(news) {
+		if x.mustStopSettling(news) {
 			l.rescan = true
 			return false
 		}
@@ -107,24 +110,15 @@ func (l *loop) awaitOperator(s *step, d time.Duration) bool {
 
 // mustStopSettling reports whether the match's next host must continue. It reads the slot only
 // after a change of leader.
-func (l *loop) mustStopSettling(news notices) bool {
-	if l.stopping {
+func (x *settler) mustStopSettling(news notices) bool {
+	if x.l.stopping {
 		return true
 	}
-	return news&leadChanged != 0 && l.hasLostRecord()
-}
-
-// hasLostRecord reports whether another node hosts the match, or may do so.
-func (l *loop) hasLostRecord() bool {
-	if !l.leads() {
-		return true
-	}
-	stored, found, err := l.readRecord()
-	return err != nil || !found || stored.epoch != l.epoch
+	return news&leadChanged != 0 && x.l.lease.hasLostRecord()
 }
 
 // serveOperator reports whether the match remains.
-func (l *loop) serveOperator(s *step, requests []request) (remains bool) {
+func (x *settler) serveOperator(s *step, requests []request) (remains bool) {
 	remains = true
 	for _, r := range requests {
 		var reply []byte
@@ -133,50 +127,52 @@ func (l *loop) serveOperator(s *step, requests []request) (remains bool) {
 		case !remains:
 			err = errElsewhere
 		case r.afterEnd == askState:
-			reply, err = l.inspectLastState()
+			reply, err = x.inspectLastState()
 		case r.afterEnd == askSettle:
-			remains, err = l.settleForOperator(s)
+			remains, err = x.settleForOperator(s)
 		default:
-			l.log().Warn("an operator has discarded an unsettled match", "error", s.failure)
+			x.l.log().Warn("an operator has discarded an unsettled match", "error", s.failure)
 			remains = false
-			err = l.removeForOperator()
+			err = x.removeForOperator()
 		}
 		r.done(reply, err)
 	}
 	return remains
 }
 
-func (l *loop) settleForOperator(s *step) (remains bool, _ error) {
-	l.dropHandler()
-	l.usesActiveCode = true
-	err := l.tryEnded(s)
-	l.dropHandler()
-	l.usesActiveCode = false
+func (x *settler) settleForOperator(s *step) (remains bool, _ error) {
+	l := x.l
+	l.code.dropHandler()
+	l.code.usesActive = true
+	err := x.tryEnded(s)
+	l.code.dropHandler()
+	l.code.usesActive = false
 	switch {
 	case err == nil:
 		l.log().Info("an operator has settled a match")
-		return false, l.removeForOperator()
+		return false, x.removeForOperator()
 	case errors.Is(err, errNotOwner):
 		return false, errElsewhere
 	}
-	if l.unsettled.Load() != nil {
-		l.describeUnsettled(s)
+	if x.unsettled.Load() != nil {
+		x.describeUnsettled(s)
 	}
 	return true, fault.New(fault.FailedPrecondition, "ended has failed again: %s", s.failure)
 }
 
 // removeForOperator makes the request go to the match's next host if it fails.
-func (l *loop) removeForOperator() error {
-	if l.remove(&change{record: l.record}) != nil {
+func (x *settler) removeForOperator() error {
+	if x.remove(&change{record: x.l.record}) != nil {
 		return errElsewhere
 	}
-	l.unsettled.Store(nil)
+	x.unsettled.Store(nil)
 	return nil
 }
 
-func (l *loop) inspectLastState() ([]byte, error) {
-	defer l.dropHandler()
-	if err := guard(l.reload); err != nil {
+func (x *settler) inspectLastState() ([]byte, error) {
+	l := x.l
+	defer l.code.dropHandler()
+	if err := guard(l.steps.reload); err != nil {
 		return nil, err
 	}
 	return l.inspect()

@@ -114,14 +114,14 @@ func (n node) Leads(s grid.Slot) (bool, bool) {
 
 func (node) Gateways(_ grid.Slot, _ []byte, out []uint32) []uint32 { return append(out, 2) }
 
-func (n node) Tell(to uint32, message []byte) { n.hosts[to].Take(message, nil) }
+func (n node) Tell(to uint32, message []byte) { n.hosts[to].Take(n.number, message, nil) }
 
 func (n node) Call(to uint32, message []byte, done func([]byte, error)) {
 	if to == n.dead.Load() {
 		done(nil, fault.New(fault.Unavailable, "the node is dead"))
 		return
 	}
-	n.hosts[to].Take(message, func(answer []byte) { done(answer, nil) })
+	n.hosts[to].Take(n.number, message, func(answer []byte) { done(answer, nil) })
 }
 
 // Forward implements grid.Gateways.

@@ -1,7 +1,8 @@
 // Package lobby assigns players to the seats of authoritative matches, for the operation
 // match.play. See docs/internals/decisions/0051-lobbies.md.
 //
-// A lobby consists of the matches with one handler and one code, and belongs to one slot. That slot
+// A lobby consists of the matches with one handler, and either one code or the same values of
+// the params that select its matches. It belongs to one slot. That slot
 // makes all assignments in order, so players who arrive together fill one match after another.
 //
 //	Assign   finds or adds a match for some users, and holds their seats for a short time

@@ -2,10 +2,7 @@ package lobby
 
 import (
 	"context"
-	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
@@ -81,65 +78,6 @@ var (
 		"another match has this code")
 )
 
-// separator ends the handler's name in a lobby's key.
-const separator = "\x00"
-
-// Key returns the key of a lobby. Case and white space make no difference to the code, which is
-// empty for the handler's public lobby.
-func Key(module, code string) (string, error) {
-	if strings.Contains(module, separator) {
-		return "", fault.New(fault.InvalidArgument, "the match's name contains a null character")
-	}
-	plain, err := NormalCode(code)
-	if err != nil {
-		return "", err
-	}
-	return module + separator + plain, nil
-}
-
-// NormalCode validates a code, and returns it in upper case and without spaces.
-func NormalCode(code string) (string, error) {
-	plain := strings.Map(foldRune, code)
-	switch {
-	case !utf8.ValidString(code):
-		return "", fault.New(fault.InvalidArgument, "the code is not UTF-8")
-	case plain == "" && code != "":
-		return "", fault.New(fault.InvalidArgument, "the code has only spaces")
-	case len(plain) > CodeBytesMax:
-		return "", fault.OverLimit("a code of %d bytes: use up to %d", len(plain), CodeBytesMax)
-	}
-	return plain, nil
-}
-
-// foldRune drops spaces, and the invisible characters that come along when a code is pasted.
-func foldRune(r rune) rune {
-	if unicode.IsSpace(r) || unicode.In(r, unicode.Cf, unicode.Cc) {
-		return -1
-	}
-	return unicode.ToUpper(unicode.ToLower(r))
-}
-
-// Code returns the code in a lobby's key, in upper case and without spaces.
-func Code(key string) string {
-	_, code, _ := strings.Cut(key, separator)
-	return code
-}
-
-// HasCode reports whether a key belongs to a lobby with a code.
-func HasCode(key string) bool { return Code(key) != "" }
-
-// NewCode returns a random code that is easy to read aloud and to type. It may be in use.
-func NewCode(random func([]byte)) string {
-	// There are no vowels, which would form words, and no characters that resemble others.
-	const alphabet, length = "CDFGHJKMNPQRTVWX234679", 6
-	code := make([]byte, length)
-	random(code)
-	for i, b := range code {
-		code[i] = alphabet[int(b)%len(alphabet)]
-	}
-	return string(code)
-}
-
 func slotOf(key string) grid.Slot { return grid.SlotOf([]byte(key)) }
 
 // Request asks for seats in one match.
@@ -170,6 +108,15 @@ type Assignment struct {
 func Assign(ctx context.Context, calls grid.Calls, r Request) (Assignment, error) {
 	body := r.Codec().Append(nil, r)
 	return call.Reply[Assignment](calls.Repeat(ctx, slotOf(r.Lobby), kindAssign, body))
+}
+
+// Find returns the match that has a lobby's code, or ErrUnknownCode.
+func Find(ctx context.Context, calls grid.Calls, key string) (grid.ID, error) {
+	a, err := Assign(ctx, calls, Request{Lobby: key, Size: 1}) // without users, it seats nobody
+	if err == nil && a.Match == (grid.ID{}) {
+		err = ErrUnknownCode
+	}
+	return a.Match, err
 }
 
 // HasOpen reports whether Assign would now seat the users with other players. It changes nothing.

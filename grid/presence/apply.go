@@ -238,6 +238,9 @@ func pushNews(t *grid.Turn, key []byte, had text, m *member, count int) {
 	}
 	switch {
 	case m.text == had:
+		if had == unseen {
+			pushHiddenChange(t, key)
+		}
 	case had == unseen:
 		pushChange(t, key, joined, count, m, "")
 	case m.text == unseen:

@@ -94,31 +94,19 @@ func ShareDecimals(field string, v nk.Value) (int, error) {
 	if v.Kind == nk.KindNil {
 		return share.Exact, nil
 	}
-	return wholeNumber(field, v, 0, share.DecimalsMax)
+	return nk.WholeNumber(field, v, 0, share.DecimalsMax)
 }
 
 // ShareRate validates the field of a match handler that sets how often its state is shared. It
 // returns 0 if the field is missing.
 func ShareRate(field string, v nk.Value) (int, error) {
-	return wholeNumber(field, v, 1, authoritative.RateMax)
+	return nk.WholeNumber(field, v, 1, authoritative.RateMax)
 }
 
 // MaxPlayers validates the field of a match handler that limits its seats. It returns 0 if the
 // field is missing.
 func MaxPlayers(field string, v nk.Value) (int, error) {
-	return wholeNumber(field, v, 1, authoritative.PlayersMax)
-}
-
-// wholeNumber validates an optional field of a match handler.
-func wholeNumber(field string, v nk.Value, least, most int) (int, error) {
-	if v.Kind == nk.KindNil {
-		return 0, nil
-	}
-	n := int(v.Number)
-	if v.Kind != nk.KindNumber || float64(n) != v.Number || n < least || n > most {
-		return 0, fmt.Errorf("%s must be a whole number from %d to %d", field, least, most)
-	}
-	return n, nil
+	return nk.WholeNumber(field, v, 1, authoritative.PlayersMax)
 }
 
 // CheckSpelling returns an error if a handler's field differs from a callback only in case or

@@ -182,19 +182,19 @@ func (s *Sessions) endOne(t *grid.Turn, r endBody) (EndReply, error) {
 	}
 	e, ok := s.find(&r.user, r.session)
 	if ok {
-		s.end(t, e, Ended)
+		s.end(t, e, Ended, Closed)
 	}
 	return EndReply{ok}, nil
 }
 
 // end deletes a session, removes it from all its streams, and tells its gateway to close the
-// connection.
-func (s *Sessions) end(t *grid.Turn, e entry, why Reason) {
+// connection. The cause is for its matches, which keep the seat unless that is Closed.
+func (s *Sessions) end(t *grid.Turn, e entry, why Reason, cause Cause) {
 	s.remove(e)
 	seen(t, e.user)
 	for key := range e.streams.all {
 		s.leave(t, e, key)
-		s.keepSeat(t, e.user, key)
+		s.keepSeat(t, e, key, cause)
 	}
 	s.withdrawRequests(t, e)
 	if t.Tickets != nil {
@@ -238,8 +238,12 @@ var closeReasons = [...]Reason{
 
 // EndAll ends all of a user's sessions. It implements grid.Sessions.
 func (s *Sessions) EndAll(t *grid.Turn, user grid.ID, why grid.Ending) {
+	cause := Closed
+	if why == grid.LoggedInElsewhere {
+		cause = Superseded
+	}
 	for _, e := range s.ofUser(user) {
-		s.end(t, e, closeReasons[why])
+		s.end(t, e, closeReasons[why], cause)
 	}
 	// Also forget the matches and parties that the user could rejoin. The account may have been
 	// deleted, and then none of its data may remain. Slots without sessions share one empty state,

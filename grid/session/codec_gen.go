@@ -152,6 +152,34 @@ func (endBody) Codec() pack.Codec[endBody] {
 	}
 }
 
+// appendDeparture appends r to b as a msgpack array.
+func appendDeparture(b []byte, r Departure) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendBool(b, r.Ended)
+	b = pack.AppendUint(b, uint64(r.Cause))
+	return b
+}
+
+// decodeDeparture decodes one Departure, skipping any fields that a later version added.
+func decodeDeparture(in *pack.Cursor) (r Departure, err error) {
+	more := in.Fields(2)
+	r.Ended = in.Bool()
+	r.Cause = Cause(min(in.Uint(), math.MaxUint8))
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Departure) Codec() pack.Codec[Departure] {
+	return pack.Codec[Departure]{
+		Append: appendDeparture,
+		Parse: func(b []byte) (r Departure, err error) {
+			in := pack.NewCursor(b)
+			return decodeDeparture(&in)
+		},
+	}
+}
+
 // appendDisconnectCommand appends r to b as a msgpack array.
 func appendDisconnectCommand(b []byte, r disconnectCommand) []byte {
 	b = pack.AppendArray(b, 2)
@@ -324,8 +352,15 @@ func (removalsQuery) Codec() pack.Codec[removalsQuery] {
 
 // appendRemovalsReply appends r to b as a msgpack array.
 func appendRemovalsReply(b []byte, r removalsReply) []byte {
-	b = pack.AppendArray(b, 1)
+	n := 1
+	if len(r.party) > 0 {
+		n = 2
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, r.count)
+	if n > 1 {
+		b = pack.AppendString(b, r.party)
+	}
 	return b
 }
 
@@ -333,6 +368,10 @@ func appendRemovalsReply(b []byte, r removalsReply) []byte {
 func decodeRemovalsReply(in *pack.Cursor) (r removalsReply, err error) {
 	more := in.Fields(1)
 	r.count = in.Uint()
+	if more >= 1 {
+		more -= 1
+		r.party = string(in.String())
+	}
 	err = in.End(more)
 	return r, err
 }
@@ -1674,7 +1713,11 @@ func (ConfirmRequest) Codec() pack.Codec[ConfirmRequest] {
 
 // Fields returns the number of fields that Append appends.
 func (r *DetachRequest) Fields() int {
-	return 4
+	n := 4
+	if r.Stops {
+		n = 5
+	}
+	return n
 }
 
 // Append appends the fields of the request to b, without an array header.
@@ -1683,16 +1726,26 @@ func (r *DetachRequest) Append(b []byte) []byte {
 	b = pack.AppendUint(b, uint64(r.Origin))
 	b = pack.AppendUint(b, r.Conn)
 	b = pack.AppendInt(b, r.Grace)
+	if r.Fields() > 4 {
+		b = pack.AppendBool(b, r.Stops)
+	}
 	return b
 }
 
 // appendDetachRequest appends r to b as a msgpack array.
 func appendDetachRequest(b []byte, r DetachRequest) []byte {
-	b = pack.AppendArray(b, 4)
+	n := 4
+	if r.Stops {
+		n = 5
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.User[:])
 	b = pack.AppendUint(b, uint64(r.Origin))
 	b = pack.AppendUint(b, r.Conn)
 	b = pack.AppendInt(b, r.Grace)
+	if n > 4 {
+		b = pack.AppendBool(b, r.Stops)
+	}
 	return b
 }
 
@@ -1705,6 +1758,10 @@ func decodeDetachRequest(in *pack.Cursor) (r DetachRequest, err error) {
 	r.Origin = grid.Origin(in.Uint())
 	r.Conn = in.Uint()
 	r.Grace = in.Int()
+	if more >= 1 {
+		more -= 1
+		r.Stops = in.Bool()
+	}
 	err = in.End(more)
 	return r, err
 }

@@ -22,7 +22,7 @@ func Disconnect(ctx context.Context, c grid.Calls, user grid.ID, id grid.Session
 
 func (s *Sessions) disconnect(t *grid.Turn, c disconnectCommand) error {
 	if e, found := s.find(&c.user, c.session); found && !e.resumable() {
-		s.end(t, e, Ended)
+		s.end(t, e, Ended, Closed)
 	}
 	return nil
 }

@@ -33,6 +33,7 @@ const (
 	Reseated
 	HostLeft
 	NoSeat
+	Closed // the session was ended on purpose
 )
 
 var causes = [...]*fault.Error{
@@ -64,6 +65,7 @@ var causes = [...]*fault.Error{
 	HostLeft: fault.Define(fault.PermissionDenied, "hosted.host_left",
 		"the match has ended, because its host has left or was away for too long"),
 	NoSeat: lobby.ErrFull,
+	Closed: ErrEnded,
 }
 
 // ErrEnded is how the SDKs report a connection that was closed because its session had ended.

@@ -24,15 +24,26 @@ var errRemoved = &fault.Error{Code: fault.Aborted, Retry: 1,
 	Message: "the session was taken off a stream meanwhile: ask again"}
 
 // enterHandler implements presence.enter, which can also join streams that require permission.
-type enterHandler struct{ grid.Services }
+type enterHandler struct {
+	grid.Services
+	admit func(party grid.ID) error // replaces Services.Admit, unless it is nil
+}
 
 // EnterIf puts the caller's session on a restricted stream, provided that the admit callback
 // returns nil. The callback replaces the usual permission check and may be called more than once.
 func EnterIf(
 	ctx context.Context, s grid.Services, c *grid.Caller, key []byte, admit func() error,
 ) error {
-	s.Admit = func(context.Context, *grid.Caller, []byte) error { return admit() }
-	_, err := enterHandler{s}.enter(ctx, c, &TrackRequest{Key: string(key)})
+	return EnterWithParty(ctx, s, c, &TrackRequest{Key: string(key)},
+		func(grid.ID) error { return admit() })
+}
+
+// EnterWithParty is like EnterIf, and gives admit the party that the session has joined last, or zero.
+func EnterWithParty(
+	ctx context.Context, s grid.Services, c *grid.Caller, r *TrackRequest,
+	admit func(party grid.ID) error,
+) error {
+	_, err := enterHandler{s, admit}.enter(ctx, c, r)
 	return err
 }
 
@@ -53,7 +64,14 @@ func (d enterHandler) enter(
 		if err != nil {
 			return reply, err
 		}
-		if err := d.Admit(ctx, c, []byte(r.Key)); err != nil {
+		if d.admit != nil {
+			var party grid.ID
+			copy(party[:], before.party)
+			err = d.admit(party)
+		} else {
+			err = d.Admit(ctx, c, []byte(r.Key))
+		}
+		if err != nil {
 			return reply, err
 		}
 		err = d.join(ctx, c, r, before.count)
@@ -91,14 +109,23 @@ type removalsQuery struct {
 }
 
 //codec:generate reply
-type removalsReply struct{ count uint64 }
+type removalsReply struct {
+	count uint64
+	party string `codec:"omitempty"` // the bytes of its id
+}
 
 func (s *Sessions) queryRemovals(q removalsQuery) (removalsReply, error) {
 	e, ok := s.find(&q.user, q.session)
 	if !ok {
 		return removalsReply{}, errNotBound
 	}
-	return removalsReply{uint64(e.removals)}, nil
+	reply := removalsReply{count: uint64(e.removals)}
+	for key := range e.streams.all {
+		if grid.StreamKind(key[0]) == grid.StreamParty {
+			reply.party = string(key[1:])
+		}
+	}
+	return reply, nil
 }
 
 // countRemoval records an attempt to remove the session from a stream that requires permission.

@@ -23,7 +23,7 @@ var Feature = grid.Feature{
 		return append(Ops(),
 			grid.Prepared(GetEnding, prepareEnding),
 			Online.ServedDirectlyBy(readOnline, onlineHandler{s.Calls}.online, appendOnline),
-			Enter.ServedBy(readEnter, enterHandler{s}.enter, appendTrackReply))
+			Enter.ServedBy(readEnter, enterHandler{Services: s}.enter, appendTrackReply))
 	},
 	Internal: []grid.Op{
 		// Only opening a session uses more memory. Resume and detach set the Frees flag, so that a

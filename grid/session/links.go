@@ -15,7 +15,7 @@ type link struct {
 	session grid.SessionID
 	key     string
 	until   int64 // logical time at which the right to rejoin ends; 0 for a request to join
-	Ending        // set only in Sessions.endings
+	Ending        // why the session was removed, or has ended
 }
 
 // links is a bounded list of the matches and parties that a slot's users have asked to join or may

@@ -77,11 +77,11 @@ func (s *Sessions) open(t *grid.Turn, body, out []byte) ([]byte, error) {
 	case r.EndsOthers() && count > 0:
 		s.EndAll(t, r.User, grid.LoggedInElsewhere)
 	case lost.id != 0:
-		s.end(t, lost, Replaced)
+		s.end(t, lost, Replaced, Superseded)
 	case full && oldest.id == 0:
 		return out, errUserFull
 	case full:
-		s.end(t, oldest, MadeRoom)
+		s.end(t, oldest, MadeRoom, Expired)
 	case s.rows.Len() >= SessionsPerSlotMax:
 		return out, errSlotFull
 	}
@@ -270,7 +270,11 @@ func (s *Sessions) detachOne(t *grid.Turn, r DetachRequest) (call.BoolReply, err
 	switch {
 	case found.id == 0:
 	case !found.resumable() && t.FeatureLevel >= grid.StatusLevel:
-		s.end(t, found, Ended)
+		cause := Closed
+		if r.Stops {
+			cause = Expired
+		}
+		s.end(t, found, Ended, cause)
 	default:
 		s.detach(t, found, r.Grace)
 	}
@@ -297,7 +301,7 @@ func (s *Sessions) Tick(t *grid.Turn) {
 			return
 		}
 		budget = max(0, budget-cost)
-		s.end(t, e, Ended)
+		s.end(t, e, Ended, Expired)
 	}
 	s.spent.expire(t.Stamp, budget)
 }

@@ -21,6 +21,7 @@ var queries = grid.Handlers[withUsers]{
 	KindNaming:    grid.Query(withUsers.queryNaming),
 	KindUsers:     grid.Query(withUsers.queryUsers),
 	KindEnding:    grid.Query(withUsers.queryEnding),
+	kindDeparture: grid.Query(withUsers.queryDeparture),
 	kindHasSeat:   grid.Query(withUsers.queryHasSeat),
 }
 

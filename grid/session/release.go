@@ -52,7 +52,7 @@ func (s *Sessions) releaseAt(t *grid.Turn, user grid.ID, lost grid.Fences, befor
 		case e.resumable():
 			s.giveUpSeats(t, e)
 		default:
-			s.end(t, e, Ended)
+			s.end(t, e, Ended, Superseded)
 		}
 	}
 }
@@ -63,7 +63,7 @@ func (s *Sessions) giveUpSeats(t *grid.Turn, e entry) {
 		if hasSeats(key) {
 			e, _ = s.find(&e.user, e.id)
 			s.takeOff(t, e, key, Ending{Cause: Superseded})
-			s.keepSeat(t, e.user, key)
+			s.keepSeat(t, e, key, Superseded)
 		}
 	}
 	if t.Tickets != nil {

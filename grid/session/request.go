@@ -59,6 +59,8 @@ const (
 	kindDisconnect grid.Kind = 0x0292
 	// kindDismiss is like KindLeave, with an Ending.
 	kindDismiss grid.Kind = 0x0294
+	// kindDeparture queries why a session has left a match.
+	kindDeparture grid.Kind = 0x0295
 )
 
 // Requests that a gateway creates are sent to the user's slot unchanged. Requests from clients are
@@ -309,6 +311,8 @@ type DetachRequest struct {
 	Origin grid.Origin // the gateway that the client was connected to
 	Conn   uint64      // the connection number on that gateway
 	Grace  int64       // grace period in microseconds, up to GraceMax
+	// Stops means that the gateway has closed the connection because it is stopping.
+	Stops bool `codec:"omitempty"`
 }
 
 // appendSession appends a session id, or msgpack nil if the id is 0.

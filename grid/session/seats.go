@@ -40,14 +40,18 @@ func hasSeats(key []byte) bool {
 	return kind == grid.StreamMatch || kind == grid.StreamParty
 }
 
-// keepSeat records that a user's session ended while in a match or party, so that the user may
-// rejoin.
-func (s *Sessions) keepSeat(t *grid.Turn, user grid.ID, key []byte) {
-	if t.FeatureLevel >= 3 && hasSeats(key) {
-		s.forgetSeat(user, key)
-		s.lostSeats = s.lostSeats.with(
-			link{user: user, key: string(key), until: t.Stamp + seatLife.Microseconds()})
+// keepSeat records that a session has ended while in a match or party, so that its user may rejoin.
+func (s *Sessions) keepSeat(t *grid.Turn, e entry, key []byte, why Cause) {
+	if t.FeatureLevel < 3 || !hasSeats(key) {
+		return
 	}
+	seat := link{user: e.user, key: string(key), until: t.Stamp + seatLife.Microseconds()}
+	if t.FeatureLevel >= departureLevel {
+		seat.session = e.id
+		seat.Cause = why
+	}
+	s.forgetSeat(e.user, key)
+	s.lostSeats = s.lostSeats.with(seat)
 }
 
 func (s *Sessions) forgetSeat(user grid.ID, key []byte) {

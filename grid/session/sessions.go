@@ -225,7 +225,7 @@ func (s *Sessions) Rewind(t *grid.Turn, by int64) {
 		switch e, _ := s.find(&k.user, k.id); {
 		case e.id.Opened() > t.Stamp:
 			pushEnded(t, e, Detached) // so that the client reconnects
-			s.end(t, e, Ended)
+			s.end(t, e, Ended, Expired)
 		case e.ends > t.Stamp:
 			e.ends = max(e.ends-by, t.Stamp)
 			s.put(e)

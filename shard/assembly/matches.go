@@ -22,7 +22,7 @@ func (n *Node) HostMatches(o authoritative.Options) *authoritative.Host {
 // serveMatches handles a message from another node's match host.
 func (n *Node) serveMatches(from grid.Origin, body []byte, answer func([]byte)) {
 	if h := n.matches.Load(); h != nil && from != 0 {
-		h.Take(body, answer)
+		h.Take(from.Node(), body, answer)
 	} else if answer != nil {
 		answer(nil)
 	}

@@ -48,6 +48,10 @@ func firstIDs(ids []string, limit int) []string {
 type outdatedReport struct {
 	Counts  map[uint64]int         // by version
 	Startup []admin.VersionedMatch // at most matchesNamedMax that the modules created while loading
+	// Stuck has at most matchesNamedMax of the StuckTotal that have failed to take the deploy.
+	Stuck      []admin.VersionedMatch `json:",omitempty"`
+	StuckTotal int                    `json:",omitempty"`
+	Refusal    string                 `json:",omitempty"` // the error of one of them
 }
 
 func (n *Node) outdatedMatches() outdatedReport {
@@ -58,9 +62,16 @@ func (n *Node) outdatedMatches() outdatedReport {
 		}
 		version := origin.Version()
 		r.Counts[version]++
-		if authoritative.IsFromStartup(id) && len(r.Startup) < matchesNamedMax {
-			r.Startup = append(r.Startup,
-				admin.VersionedMatch{ID: match.Name(id), Module: origin.Module, Version: version})
+		named := admin.VersionedMatch{ID: match.Name(id), Module: origin.Module, Version: version}
+		switch {
+		case origin.IsStuck():
+			r.StuckTotal++
+			r.Refusal = origin.Refusal
+			if len(r.Stuck) < matchesNamedMax {
+				r.Stuck = append(r.Stuck, named)
+			}
+		case authoritative.IsFromStartup(id) && !origin.TakesDeploys && len(r.Startup) < matchesNamedMax:
+			r.Startup = append(r.Startup, named)
 		}
 	}
 	return r
@@ -74,9 +85,12 @@ func (n *Node) describeOutdatedMatches(ctx context.Context, log module.Log, m *a
 	}
 	reports, _ := gather[outdatedReport](ctx, n, topicOutdated, nil)
 	counts := map[uint64]int{}
-	var startup []admin.VersionedMatch
+	var all outdatedReport
 	for _, r := range reports {
-		startup = append(startup, r.Startup...)
+		all.Startup = append(all.Startup, r.Startup...)
+		all.Stuck = append(all.Stuck, r.Stuck...)
+		all.StuckTotal += r.StuckTotal
+		all.Refusal = cmp.Or(all.Refusal, r.Refusal)
 		for version, count := range r.Counts {
 			counts[version] += count
 		}
@@ -94,9 +108,14 @@ func (n *Node) describeOutdatedMatches(ctx context.Context, log module.Log, m *a
 				"kept, so its matches get the active code if they move or restart", version))
 		}
 	}
-	if len(startup) > 0 {
+	if len(all.Stuck) > 0 {
+		m.Warnings = append(m.Warnings, fmt.Sprintf("these matches could not take the deploy, and "+
+			"keep their earlier code until the next one: %s. One error is: %s",
+			nameMatches(all.Stuck, all.StuckTotal), all.Refusal))
+	}
+	if len(all.Startup) > 0 {
 		m.Warnings = append(m.Warnings, "these matches were created at startup, and keep their "+
-			"earlier code until 'throng admin match end' ends them: "+nameMatches(startup, 0))
+			"earlier code until 'throng admin match end' ends them: "+nameMatches(all.Startup, 0))
 	}
 }
 

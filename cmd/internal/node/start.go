@@ -212,7 +212,8 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 		authoritative.Options{Open: n.scripts.OpenMatch, Has: n.scripts.HasMatch, Clock: n.clock,
 			EmptyTime: n.config.Scripts.MatchEmptyTimeout, Log: n.scriptLog.Tee(n.log),
 			InputsMax: n.config.Scripts.MatchInputsMax, Grace: n.config.Node.MatchGrace(),
-			Closure: n.maintenance.MatchesEnd, Rules: n.scripts.MatchRules})
+			Closure: n.maintenance.MatchesEnd, Rules: n.scripts.MatchRules,
+			SessionGrace: n.config.Clients.SessionGrace})
 	s.FeatureLevel, s.Indexes, s.Gateways = n.level, n.indexes.Serve, n.core.Forwarder
 	s.Functions, s.Matches = n.scripts, n.matches
 	if n.goModule != nil {

@@ -1,5 +1,6 @@
-// Package defined has the rules of a match that a game defines with defineMatch: its seats, its
-// timers, the absence of players, and its end. docs/howto/realtime.md describes them for games.
+// Package defined has the rules of a match that a game defines with defineMatch: when its
+// callbacks and timers run. docs/howto/realtime.md describes them for games. The seats and their
+// deadlines are in the match's roster, which this package only reads.
 //
 // A language's binding implements Game, and turns the calls of an ordinary match handler into calls
 // of a Match. Scripts share the binding in grid/script/nk, and Go modules have one in golang.

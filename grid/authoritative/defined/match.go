@@ -2,21 +2,18 @@ package defined
 
 import (
 	"log/slog"
+	"math"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/authoritative/roster"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/named"
 )
 
-const (
-	// firstPlayerWait is how long a new match waits for a player. It outlasts the 15 seconds
-	// for which Play reserves a seat.
-	firstPlayerWait = 30 * time.Second
-	// idleMax stands for ever, without overflowing when it is added to a time.
-	idleMax = 100 * 365 * 24 * time.Hour
-)
+// idleMax stands for ever, without overflowing when it is added to a time.
+const idleMax = 100 * 365 * 24 * time.Hour
 
 // Game is a game's definition, with the match object that its callbacks receive.
 type Game interface {
@@ -51,49 +48,61 @@ type Inputs interface {
 // State is what a binding must save of a Match. For scripts, a new field must be added to
 // grid/script/nk/defined_match.go and to lua/throng.lua.
 type State struct {
-	Time   int64   // how long the match has run, in milliseconds
-	Seats  []*Seat // in the order in which the players joined
-	Timers []Timer // the next one first
-	Used   bool    // a player has joined
-	Ended  bool
-	Empty  bool // it has ended because it had no players
+	Time    int64         // how long the match has run, in milliseconds
+	Players []SavedPlayer `json:"Seats"` // in the order in which they joined
+	Timers  []Timer       // the next one first
+	Ended   bool
+	Empty   bool // it has ended because it had no players; only format 7 sets this
 }
 
 // Match applies the rules to one match.
 type Match struct {
-	State
-	game       Game
-	host       authoritative.Dispatcher
-	maxPlayers int
-	byUser     map[string]*Seat
-	inputs     Inputs // of the running tick
-	lastTimer  int    // the highest Timer.ID
-	failures   failureLog
-	hadEnded   bool // before it was restored
-	endsSoon   bool // see Restored
-	hasCalled  bool // the handler has been called since it was restored
+	Time  int64 // how long the match has run, in milliseconds
+	Ended bool
+
+	game     Game
+	host     authoritative.Dispatcher
+	failures failureLog
+	inputs   Inputs // of the running tick
+
+	roster  *roster.Roster
+	players []*player // in the order in which they joined
+	byUser  map[string]*player
+	checked uint64 // the roster's version in which all players had seats
+
+	timers    []Timer // the next one first
+	lastTimer int     // the highest Timer.ID
+
+	hadEnded  bool // before it was restored
+	wasEmpty  bool // and for lack of players
+	endsSoon  bool // see Restored
+	hasCalled bool // the handler has been called since it was restored
 }
 
 // Options configures a Match.
 type Options struct {
-	Game       Game
-	Host       authoritative.Dispatcher
-	Log        *slog.Logger
-	MaxPlayers int // 0 means no limit
+	Game Game
+	Host authoritative.Dispatcher
+	Log  *slog.Logger
 }
 
 // New returns a match that continues from a state, which is zero for a new match.
 func New(o Options, s State) *Match {
-	m := &Match{State: s, game: o.Game, host: o.Host, maxPlayers: o.MaxPlayers,
-		byUser: map[string]*Seat{}, failures: failureLog{log: o.Log}, hadEnded: s.Ended}
-	for _, seat := range s.Seats {
-		m.byUser[seat.User] = seat
-	}
+	m := &Match{Time: s.Time, Ended: s.Ended, game: o.Game, host: o.Host,
+		failures: failureLog{log: o.Log}, roster: o.Host.Roster(), byUser: map[string]*player{},
+		checked: math.MaxUint64, timers: s.Timers, hadEnded: s.Ended, wasEmpty: s.Empty}
+	m.restorePlayers(s.Players)
 	for _, t := range s.Timers {
 		m.lastTimer = max(m.lastTimer, t.ID)
 	}
 	o.Host.SetIdle(m.idle)
 	return m
+}
+
+// Save returns the state from which New continues the match.
+func (m *Match) Save() State {
+	return State{Time: m.Time, Players: m.savePlayers(), Timers: m.timers, Ended: m.Ended,
+		Empty: m.wasEmpty}
 }
 
 // End ends the match after the current callback.
@@ -112,9 +121,8 @@ func (m *Match) Restored() {
 // Conclude prepares the game's callback for the end. It turns the server's reason into the game's.
 func (m *Match) Conclude(reason string) string {
 	m.Advance()
-	// If Ended is not set, the loop has ended the match, at its own limit for empty matches.
-	endedByGame := m.Ended && !m.Empty
-	if reason == "finished" && !endedByGame {
+	endedByGame := m.Ended && !m.wasEmpty
+	if reason == "finished" && !endedByGame { // so the loop has ended it
 		reason = "empty"
 	}
 	m.End()
@@ -132,31 +140,22 @@ func (m *Match) Advance() {
 	m.hasCalled = true
 }
 
-// idle returns how long nothing is due, unless a player acts. It must list each deadline that Tick
-// checks, and no other: a deadline that Tick does not remove makes the match tick for ever.
+// idle returns how long nothing is due, unless a player acts or loses a seat.
 func (m *Match) idle() time.Duration {
-	if m.Ended || m.endsSoon {
+	switch {
+	case m.Ended || m.endsSoon:
 		return 0
+	case len(m.timers) == 0:
+		return idleMax
 	}
-	due := m.Time + idleMax.Milliseconds()
-	if len(m.Timers) > 0 {
-		due = min(due, m.Timers[0].At)
-	}
-	for _, seat := range m.Seats {
-		if seat.isLeaving() {
-			due = min(due, seat.LeavesAt)
-		}
-	}
-	if len(m.Seats) == 0 {
-		due = min(due, m.emptyEndsAt())
-	}
+	due := min(m.timers[0].At, m.Time+idleMax.Milliseconds())
 	return time.Duration(max(due-m.Time, 0)) * time.Millisecond
 }
 
 // Tick runs the messages, the timers that are due, and then the game's own tick.
 func (m *Match) Tick(inputs Inputs) {
 	m.inputs = inputs
-	m.removeLeavers(m.Time)
+	m.removeLeavers()
 	for i := range inputs.Len() {
 		m.receive(i)
 	}
@@ -164,16 +163,14 @@ func (m *Match) Tick(inputs Inputs) {
 	if !m.Ended {
 		m.game.Tick()
 	}
-	m.endIfEmpty()
 }
 
 func (m *Match) receive(i int) {
 	user, session := m.inputs.Sender(i)
-	seat := m.seatOf(user, session)
 	switch {
 	case m.Ended:
 		m.refuse(i, "the match has ended")
-	case seat == nil || seat.isLeaving():
+	case m.byUser[user] == nil || !m.roster.IsPlaying(session):
 		m.refuse(i, "the player has no seat in the match")
 	default:
 		name, failure := m.inputs.Deliver(i, user)
@@ -208,29 +205,12 @@ func (m *Match) Fail(user, name string, call int, f *Failure) {
 	m.failures.note("a message", name, f)
 	if call != NoCall {
 		m.host.Answer(call, named.Failure(f.Text))
-	} else if seat := m.byUser[user]; seat != nil {
-		m.reject(seat.Session, name, f.Text)
+	} else if session, found := m.SessionOf(user); found {
+		m.reject(session, name, f.Text)
 	}
 }
 
 func (m *Match) reject(to grid.SessionID, name, text string) {
 	e := match.DataEvent{OpCode: named.OpCode, Data: named.Rejection(name, text), Reliable: true}
 	m.host.Broadcast(e, []grid.SessionID{to})
-}
-
-// emptyEndsAt returns the time from which the match ends if it has no players. The loop has a
-// second, longer limit for all matches.
-func (m *Match) emptyEndsAt() int64 {
-	if m.Used {
-		return 0
-	}
-	return firstPlayerWait.Milliseconds() + 1
-}
-
-func (m *Match) endIfEmpty() {
-	isAbandoned := len(m.Seats) == 0 && m.Time >= m.emptyEndsAt()
-	if isAbandoned && !m.Ended {
-		m.Empty = true
-		m.End()
-	}
 }

@@ -161,7 +161,7 @@ func playMatches(g *game) {
 	ann.Peer = &grid.Peer{Addr: "192.0.2.1:7350", Expires: 1_900_000_001, Vars: map[string]string{"a": "b"}}
 	for _, c := range []grid.Caller{ann, bob} {
 		do(g, c, authoritative.Join, &authoritative.JoinRequest{ID: m, Metadata: map[string]string{"c": "d", "e": "f"}})
-		g.step("tick").ok(g.hosts.Step(g.ctx, m, true))
+		g.step("tick").ok(g.hosts.Step(g.ctx, m, true, 0))
 	}
 	refuse(g, g.dan, authoritative.Join, &authoritative.JoinRequest{ID: m})
 	do(g, server, authoritative.Signal, &authoritative.SignalRequest{ID: m, Data: "kick"})

@@ -34,7 +34,7 @@ func (n *Node) OpenMatch(
 	if ctx, code := authoritative.SavedCode(d); code.Checksum != "" {
 		// Loading takes time, during which an operator who lists the version must see the match.
 		authoritative.SetOrigin(d, authoritative.Origin{Module: module, Checksum: code.Checksum,
-			Version: func() uint64 { return code.Version }, Outdated: n.outdated(code.Checksum)})
+			Version: func() uint64 { return code.Version }, Active: n.activeCode})
 		r, err := n.holdCode(ctx, code)
 		if err == nil {
 			return n.openHeld(r, module, id, d)
@@ -63,17 +63,18 @@ func (n *Node) openHeld(
 ) (authoritative.Handler, error) {
 	checksum := r.Host.Checksum
 	authoritative.SetOrigin(d, authoritative.Origin{Module: module, Checksum: checksum,
-		Version: r.Version, Outdated: n.outdated(checksum),
+		Version: r.Version, Active: n.activeCode,
 		Release: func() { n.held.release(r, n.options.Clock.Micros()) }})
 	return r.OpenMatch(module, id, d)
 }
 
-// outdated returns a function that reports whether the node's active version has other files.
-func (n *Node) outdated(checksum string) func() bool {
-	return func() bool {
-		v := n.current.Load()
-		return v != nil && v.checksum != checksum
+// activeCode returns the code that new matches get, or zero if the node runs none.
+func (n *Node) activeCode() authoritative.Code {
+	v := n.current.Load()
+	if v == nil {
+		return authoritative.Code{}
 	}
+	return authoritative.Code{Checksum: v.checksum, Version: v.number}
 }
 
 // holdCode returns a held runtime for a saved match, and loads it if no other match here has it.

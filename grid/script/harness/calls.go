@@ -38,7 +38,7 @@ func (c scriptCalls) CallNumbered(
 func (c scriptCalls) finish(ctx context.Context, q grid.Request) {
 	c.tickFor(q)
 	if r, is := q.(*authoritative.SignalRequest); is {
-		_ = c.world.host.Step(ctx, r.ID, false) // fails only if ctx is done
+		_ = c.world.host.Step(ctx, r.ID, false, 0) // fails only if ctx is done
 	}
 }
 

@@ -56,7 +56,8 @@ func (w *World) member(c nk.Call) (*recorder, grid.Caller) {
 // step makes a match process its pending events, and also run one tick if tick is true. If the
 // match handler fails, step raises the error in the test.
 func (w *World) step(c nk.Call, m *recorder, tick bool) {
-	wait(c, func(ctx context.Context) error { return w.host.Step(ctx, m.id, tick) })
+	passed := m.since(&m.steppedAt)
+	wait(c, func(ctx context.Context) error { return w.host.Step(ctx, m.id, tick, passed) })
 	if !errors.Is(m.err, authoritative.ErrOver) {
 		raise(c, m.err)
 	}

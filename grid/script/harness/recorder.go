@@ -29,20 +29,21 @@ type recorder struct {
 	id    grid.ID
 	clock *manualClock
 
-	settings authoritative.Settings
-	result   string
-	code     string       // with which test.play has found the match
-	parts    *share.Parts // nil until the handler has shared
-	ticks    int64
-	arrival  int64                         // the simulated arrival time of the next inputs, in µs
-	players  []authoritative.Player        // in the order in which they joined
-	unread   map[grid.ID][]match.DataEvent // broadcasts by recipient
-	bytes    int                           // total size of the unread broadcasts
-	rejected error                         // a rejection that the test has yet to see
-	err      error                         // why the match ended, or nil while it runs
-	passedAt int64                         // the simulated time up to which Passed has counted
-	outcome  *named.Outcome                // of the latest call
-	calls    uint64                        // how many calls the test has made
+	settings  authoritative.Settings
+	result    string
+	code      string       // with which test.play has found the match
+	parts     *share.Parts // nil until the handler has shared
+	ticks     int64
+	arrival   int64                         // the simulated arrival time of the next inputs, in µs
+	players   []authoritative.Player        // in the order in which they joined
+	unread    map[grid.ID][]match.DataEvent // broadcasts by recipient
+	bytes     int                           // total size of the unread broadcasts
+	rejected  error                         // a rejection that the test has yet to see
+	err       error                         // why the match ended, or nil while it runs
+	passedAt  int64                         // the simulated time up to which Passed has counted
+	steppedAt int64                         // and the one of the latest step
+	outcome   *named.Outcome                // of the latest call
+	calls     uint64                        // how many calls the test has made
 }
 
 // openMatch implements authoritative.Open.
@@ -50,7 +51,8 @@ func (w *World) openMatch(
 	module string, id grid.ID, d authoritative.Dispatcher,
 ) (_ authoritative.Handler, err error) {
 	r := &recorder{Dispatcher: d, id: id, clock: &w.clock,
-		passedAt: w.clock.Micros(), unread: make(map[grid.ID][]match.DataEvent)}
+		passedAt: w.clock.Micros(), steppedAt: w.clock.Micros(),
+		unread: make(map[grid.ID][]match.DataEvent)}
 	if r.Handler, err = w.Runtime.OpenMatch(module, id, r); err != nil {
 		return nil, err
 	}
@@ -158,11 +160,20 @@ func (r *recorder) Ended(tick int64, reason string) error {
 	return nil
 }
 
-// Passed counts at most a second for a match with a tick, as the host does after a pause.
-func (r *recorder) Passed() time.Duration {
+// Close notices a match that the host has ended for lack of players.
+func (r *recorder) Close() error {
+	_ = r.note(authoritative.ErrOver)
+	return nil
+}
+
+func (r *recorder) Passed() time.Duration { return r.since(&r.passedAt) }
+
+// since returns the simulated time since a mark, and moves the mark. It counts at most a second for
+// a match with a tick, as the host does after a pause.
+func (r *recorder) since(mark *int64) time.Duration {
 	now := r.clock.Micros()
-	passed := time.Duration(now/1000-r.passedAt/1000) * time.Millisecond
-	r.passedAt = now
+	passed := time.Duration(now/1000-*mark/1000) * time.Millisecond
+	*mark = now
 	if r.Handler.(authoritative.Ruled).Rules().Sleeps {
 		return passed
 	}

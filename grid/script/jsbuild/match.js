@@ -6,7 +6,10 @@ const SHARE_RATE = 20; // for matches that tick at least twice as often
 
 const FUNCTIONS = "state restore accept join leave away back ended tick signal share shareWith".split(" ");
 const TABLES = ["messages", "timers"];
-const OPTIONS = ["events", "durable", "tickRate", "maxPlayers", "shareRate", "shareDecimals", "checkpointSeconds"];
+const OPTIONS = [
+  ..."events durable tickRate maxPlayers shareRate shareDecimals checkpointSeconds".split(" "),
+  ..."emptySeconds matchBy maxSpectators onDeploy".split(" "), // the server checks these
+];
 
 // A VM runs one match.
 let definition, match, dispatcher, tickRate;
@@ -22,7 +25,7 @@ class ThrongMatch {
     this.nk = nk;
     this.state = state;
     this.players = new Map();
-    // Seats and timers are current only in a checkpoint. Rollbacks know files by the checksum of this code too.
+    // Seats and timers are current only in a checkpoint.
     this._ = { time: 0, seats: new Map(), timers: [], applicant: null, tickedAt: Date.now(), failures: new Map() };
   }
 
@@ -88,15 +91,16 @@ const failureOf = (error) => ({ text: String(error?.message ?? error), detail: e
 // The functions that the rules call. Those that one player can make fail return the failure.
 const game = {
   time: (time) => void (match._.time = time),
-  put(id, name, away) {
+  put(id, name, away, party) {
     if (match.players.has(id)) Object.assign(match.players.get(id), { name, away });
-    else match.players.set(id, { id, name, away });
+    else match.players.set(id, { id, name, away, party: party || undefined });
   },
   drop: (id) => void match.players.delete(id),
-  accept(id, name) {
+  accept(id, name, party) {
     if (definition.accept === undefined) return true;
     try {
-      const verdict = definition.accept(match, { id, name, away: false }, match._.applicant.options);
+      const player = { id, name, away: false, party: party || undefined };
+      const verdict = definition.accept(match, player, match._.applicant.options);
       return typeof verdict === "string" ? verdict : verdict === true;
     } catch (error) {
       return failureOf(error);
@@ -153,7 +157,7 @@ function open() {
   const timers = saved.timers.map((timer, id) => ({ ...timer, id }));
   saved.timerData = new Map(timers.map(({ id, data }) => [id, data]));
   rules = dispatcher.throngRules;
-  rules.open(game, { ...saved, seats, timers }, definition.maxPlayers);
+  rules.open(game, { ...saved, seats, timers });
 }
 
 function partsOf(parts, callback) {

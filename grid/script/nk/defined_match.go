@@ -61,13 +61,12 @@ func readGameFunctions(t Table) gameFunctions {
 		save: t.Field("save")}
 }
 
-// openDefined implements open(functions, saved, max_players).
+// openDefined implements open(functions, saved).
 func openDefined(c Call) {
 	m := &definedMatch{functions: readGameFunctions(c.table(1).Table)}
 	m.host = c.match.Dispatcher
 	m.Match = defined.New(defined.Options{Game: m, Host: m.host,
-		Log: c.Log.With("match", match.Name(c.match.id)), MaxPlayers: c.OptInt(3, 0)},
-		c.readDefinedState(c.table(2).Table))
+		Log: c.Log.With("match", match.Name(c.match.id))}, c.readDefinedState(c.table(2).Table))
 	c.match.defined = m
 }
 
@@ -121,8 +120,7 @@ func (m *definedMatch) join(c Call) {
 func (m *definedMatch) leave(c Call) {
 	list := c.table(1).Table
 	for i := range list.Len() {
-		v := list.Index(i)
-		m.Match.Leave(c.presenceOf(v), defined.Reason(v.Table.Field("reason").Number))
+		m.Match.Leave(c.presenceOf(list.Index(i)).User)
 	}
 }
 
@@ -199,14 +197,14 @@ func afterDefined(c Call) {
 	m := c.defined()
 	seconds := c.CheckFloat(1)
 	c.expect(seconds >= 0, 1, "expects a number of seconds")
-	c.Spend(len(m.Timers) / 16)
+	c.Spend(m.Timers() / 16)
 	c.ReturnInt(int64(m.After(seconds, c.CheckString(2))))
 }
 
 // cancelDefined implements cancel(name), which returns the ids of the cancelled timers.
 func cancelDefined(c Call) {
 	m := c.defined()
-	c.Spend(len(m.Timers))
+	c.Spend(m.Timers())
 	ids := []any{}
 	for _, id := range m.Cancel(c.Arg(1).Text()) {
 		ids = append(ids, id)
@@ -226,13 +224,13 @@ func failureOf(v Value) *defined.Failure {
 func (m *definedMatch) SetTime(ms int64) { m.call.Invoke(m.functions.setTime, ms) }
 
 func (m *definedMatch) PutPlayer(p defined.Player) {
-	m.call.Invoke(m.functions.putPlayer, p.User, p.Name, p.Away)
+	m.call.Invoke(m.functions.putPlayer, p.User, p.Name, p.Away, p.Party)
 }
 
 func (m *definedMatch) DropPlayer(user string) { m.call.Invoke(m.functions.dropPlayer, user) }
 
 func (m *definedMatch) Accept(p defined.Player) (bool, string, *defined.Failure) {
-	verdict := m.call.Invoke(m.functions.accept, p.User, p.Name)
+	verdict := m.call.Invoke(m.functions.accept, p.User, p.Name, p.Party)
 	return verdict.Kind == KindBool && verdict.Truthy, verdict.Text(), failureOf(verdict)
 }
 
@@ -275,39 +273,19 @@ func (m *definedMatch) Deliver(i int, user string) (string, *defined.Failure) {
 	return message.Name, failureOf(result)
 }
 
-// Definition holds the fields of a match handler that show whether defineMatch has made it.
-type Definition struct {
-	Fields  Value // the game's definition, or nil
-	Loop    Value // the handler's callback for ticks
-	OwnLoop Value // the one that defineMatch has set
-}
-
-// Rules adds the rules that follow from the definition.
-func (d Definition) Rules(r authoritative.Rules) authoritative.Rules {
-	if d.Fields.Kind != KindTable {
-		return r
-	}
-	field := d.Fields.Table.Field
-	// A game's own wrapper may count ticks, or leave out inputs and so change their indexes.
-	isWrapped := d.Loop.Native != d.OwnLoop.Native
-	r.Answers = !isWrapped
-	r.Sleeps = !isWrapped && field("tick").Kind == KindNil
-	r.Durable = field("durable").Truthy
-	r.Ends = field("ended").Kind != KindNil
-	return r
-}
-
 // The match object holds a defined.State in this form while it is saved:
 //
-//	{time, used, ended, empty, seats: [{presence, away, leaves_at}], timers: [{at, name, id}]}
+//	{time, ended, empty, seats: [{presence, away, leaves_at}], timers: [{at, name, id}]}
 
 func (c Call) readDefinedState(saved Table) defined.State {
-	s := defined.State{Time: int64(saved.Field("time").Number), Used: saved.Field("used").Truthy,
+	s := defined.State{Time: int64(saved.Field("time").Number),
 		Ended: saved.Field("ended").Truthy, Empty: saved.Field("empty").Truthy}
 	for _, seat := range saved.Field("seats").entries {
 		field := seat.Table.Field
-		s.Seats = append(s.Seats, &defined.Seat{Presence: c.presenceOf(field("presence")),
-			Away: field("away").Truthy, LeavesAt: int64(field("leaves_at").Number)})
+		p := c.presenceOf(field("presence"))
+		s.Players = append(s.Players, defined.SavedPlayer{
+			Player:  defined.Player{User: p.User, Name: p.Name, Away: field("away").Truthy},
+			Session: p.Session, LeavesAt: int64(field("leaves_at").Number)})
 	}
 	timers := saved.Field("timers").Table
 	for i := range timers.Len() {
@@ -324,16 +302,17 @@ func (m *Module) HasDefinedMatch() bool { return m.match.defined != nil }
 // SaveDefinedMatch copies the rules' state into the match object.
 func SaveDefinedMatch(c Call) {
 	m := c.defined()
+	state := m.Save()
 	seats := []any{}
-	for _, s := range m.Seats {
+	for _, s := range state.Players {
 		presence := Record{{"user_id", s.User}, {"username", s.Name},
 			{"session_id", alias.OfSession(s.Session).String()}}
 		seats = append(seats, Record{{"presence", presence}, {"leaves_at", nilIfZero(s.LeavesAt)}})
 	}
 	timers := []any{}
-	for _, t := range m.Timers {
+	for _, t := range state.Timers {
 		timers = append(timers, Record{{"at", t.At}, {"name", t.Name}, {"id", t.ID}})
 	}
-	c.Invoke(m.functions.save, Record{{"used", m.Used}, {"ended", m.Ended}, {"empty", m.Empty},
+	c.Invoke(m.functions.save, Record{{"ended", state.Ended}, {"empty", state.Empty},
 		{"seats", seats}, {"timers", timers}})
 }

@@ -7,6 +7,8 @@ declare module "throng" {
     readonly name: string;
     /** True while the player is disconnected, and may still return. */
     readonly away: boolean;
+    /** The id of the party that the player was in on joining, if any. */
+    readonly party?: string;
   }
 
   /** A player, a user id, or a list of them. */
@@ -107,6 +109,14 @@ declare module "throng" {
     restore?(match: Match<State, Events, Timers>): void;
     /** The number of seats. The default is 1,000. */
     maxPlayers?: number;
+    /** The options in which the players of a public match agree, such as its mode or map. Each player must give them. */
+    matchBy?: readonly string[];
+    /** How many sessions may watch. They get the result of share, and the messages for everyone. The default is 0. */
+    maxSpectators?: number;
+    /** How long the match stays open without players. The default is 0, or 600 until a match with a code has had two players. */
+    emptySeconds?: number;
+    /** Lets a running match continue under each new version, through restore. If that throws, it keeps its code. */
+    onDeploy?: "restore";
     /** Ticks a second, from 1 to 60. The default is 20. */
     tickRate?: number;
     /** Decides on a new player. Return true, or else false or the reason. */

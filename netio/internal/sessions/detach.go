@@ -13,6 +13,7 @@ import (
 type detach struct {
 	user     grid.ID
 	grace    time.Duration // how long the session may be resumed
+	stops    bool          // the node has closed the connection because it is stopping
 	opening  bool          // wait until the session has opened before sending this detach
 	again    bool          // the session opened after this detach was sent, so resend it
 	inFlight bool          // sent and awaiting a reply
@@ -23,6 +24,7 @@ func (l *Loop) detach(k *Client) {
 	d := &detach{user: k.User, grace: l.server.options.Grace, opening: k.opening.awaitsSlot()}
 	if k.Protocol() != nil {
 		d.grace = 0 // clients of other protocols cannot resume
+		d.stops = l.Shutdown
 	}
 	l.detaching[k.Number()] = d
 	l.toDetach = append(l.toDetach, k.Number())
@@ -50,7 +52,7 @@ func (l *Loop) detachSome(n int) {
 		}
 		r := session.DetachRequest{
 			User: d.user, Origin: l.server.options.Origin, Conn: number,
-			Grace: d.grace.Microseconds(),
+			Grace: d.grace.Microseconds(), Stops: d.stops,
 		}
 		if l.command(number, &d.user, session.KindDetach, &r) == nil {
 			d.inFlight = true

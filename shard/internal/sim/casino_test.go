@@ -121,7 +121,9 @@ func (n *node) openTable(d *dealer, module string) authoritative.Handler {
 	}
 	authoritative.SetOrigin(d.host, authoritative.Origin{Module: module, Checksum: fmt.Sprint("files ", version),
 		Version:  func() uint64 { return version },
-		Outdated: func() bool { return version != active() }})
+		Active: func() authoritative.Code {
+			return authoritative.Code{Checksum: fmt.Sprint("files ", active()), Version: active()}
+		}})
 	if version < active() {
 		n.w.count("tables resumed with an old version", 1)
 		time.Sleep(between(n.w.chance(), 0, 200*time.Millisecond)) // the node loads that version

@@ -80,11 +80,11 @@ func (c edgeMatches) host() (*node, *life) {
 }
 
 // Offer implements grid.Matches.
-func (c edgeMatches) Offer(module string) (seats int, isOffered bool) {
+func (c edgeMatches) Offer(module string) grid.Offer {
 	if _, l := c.host(); l != nil {
 		return l.matches.Offer(module)
 	}
-	return 0, false
+	return grid.Offer{}
 }
 
 // PlayersNode implements grid.Matches.

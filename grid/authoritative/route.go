@@ -1,0 +1,129 @@
+package authoritative
+
+import (
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
+)
+
+// stagedBytesMax is the size at which a node's buffered player data is sent without waiting for
+// Flush.
+const stagedBytesMax = 256 << 10
+
+// batch collects encoded DataEvents, and sends them in one message per node.
+type batch struct {
+	host   *Host
+	what   byte              // tellData or tellReturned
+	staged map[uint32][]byte // the next message for each node
+}
+
+// add does not retain the events. Those for this node arrive at once.
+func (b *batch) add(node uint32, events []byte) {
+	cluster := b.host.Cluster
+	if node == cluster.Self().Node() {
+		b.host.takeEvents(node, b.what, events)
+		return
+	}
+	message := b.staged[node]
+	if message == nil {
+		message = append(make([]byte, 0, 1+len(events)), b.what)
+	}
+	message = append(message, events...)
+	if len(message) >= stagedBytesMax {
+		cluster.Tell(node, message)
+		delete(b.staged, node)
+		return
+	}
+	if b.staged == nil {
+		b.staged = make(map[uint32][]byte)
+	}
+	b.staged[node] = message
+}
+
+func (b *batch) flush() {
+	for node, message := range b.staged {
+		b.host.Cluster.Tell(node, message)
+	}
+	clear(b.staged)
+}
+
+// newReturner returns a batch for the inputs that go back to the nodes of their players.
+func (h *Host) newReturner() *batch { return &batch{host: h, what: tellReturned} }
+
+// A Sender passes players' data to their matches. It belongs to one goroutine.
+type Sender struct{ batch batch }
+
+// NewSender returns a Sender for an event loop.
+func (h *Host) NewSender() *Sender { return &Sender{batch{host: h, what: tellData}} }
+
+// Send delivers a player's encoded DataEvent to its match, which belongs to the given slot. Events
+// for other nodes are buffered until Flush. Send neither blocks nor retains the event.
+func (s *Sender) Send(slot grid.Slot, event []byte) {
+	h := s.batch.host
+	node := h.Cluster.Leader(slot)
+	if node == 0 || node != h.detours.targets[slot].Load() {
+		s.Flush() // the previous host must have the earlier events before it is asked for them
+		if h.detours.hold(slot, node, event) {
+			return
+		}
+	}
+	s.batch.add(node, event)
+}
+
+// Flush sends the buffered events, in one message per node.
+func (s *Sender) Flush() { s.batch.flush() }
+
+// Send delivers one event at once; see Sender.Send.
+func (h *Host) Send(slot grid.Slot, event []byte) {
+	s := h.NewSender()
+	s.Send(slot, event)
+	s.Flush()
+}
+
+// takeEvents handles the encoded DataEvents of tellData or tellReturned.
+func (h *Host) takeEvents(from uint32, what byte, events []byte) {
+	if what == tellReturned {
+		h.eachEvent(events, func(e match.DataEvent, event []byte) {
+			h.detours.takeBack(grid.SlotOf(match.Key(e.ID)), from, event)
+		})
+		return
+	}
+	strays := batch{host: h, what: tellReturned}
+	came := arrival{at: h.Clock.Micros(), from: from}
+	h.eachEvent(events, func(e match.DataEvent, event []byte) {
+		if !h.queue(&e, event, came) {
+			strays.add(from, event)
+		}
+	})
+	strays.flush()
+}
+
+func (h *Host) eachEvent(events []byte, take func(match.DataEvent, []byte)) {
+	for in := pack.NewCursor(events); len(in.Rest()) > 0; {
+		from := in.Offset()
+		e, err := match.DecodeDataEvent(&in)
+		if err != nil {
+			h.dropped.Add(1)
+			return
+		}
+		take(e, events[from:in.Offset()])
+	}
+}
+
+// queue adds an event to its match's inbox, or reports that the match does not run here.
+func (h *Host) queue(e *match.DataEvent, event []byte, came arrival) (isHere bool) {
+	l := h.loop(e.ID)
+	if l == nil {
+		return false
+	}
+	result := l.inbox.add(e.Session, event, came)
+	if result == queueIsFull {
+		// A flood can last, so log only the 1st, 2nd, 4th, 8th… message.
+		if n := h.overflows.Add(1); isLogged(int(n)) {
+			h.Log.Warn("a match's input queue is full, so a player's message was dropped",
+				"setting", "match_inputs_max", "match", match.Name(e.ID), "times", n)
+		}
+		h.dropped.Add(1)
+	}
+	return result != matchHasMoved
+}
