@@ -2,10 +2,8 @@ package authoritative
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/lobby"
 	"github.com/thronggrid/throng/grid/pack"
 )
 

@@ -67,7 +67,7 @@ func newLoop(h *Host, r record) *loop {
 	hasRunBefore := r.Rate > 0
 	l.inbox = inbox{wake: make(chan struct{}, 1), countMax: int64(h.InputsMax),
 		isDelayed: hasRunBefore}
-	l.clock = matchClock{source: h.Clock, at: h.Clock.Micros()}
+	l.clock = matchClock{source: h.Clock}
 	l.joins.l = l
 	l.attendance.l = l
 	l.offer.l = l

@@ -67,8 +67,8 @@ func (t *table) Signal(_ int64, data string) (string, error) {
 			t.Dispatcher.SetLocked(true)
 		case "kick":
 			t.Kick(s)
-		case "replace":
-			t.Dispatcher.Replace(s)
+		case "keep":
+			t.Dispatcher.KeepOnly(s)
 		case "fail":
 			t.Dispatcher.FailJoin(s, "no such team")
 		case "end":
@@ -86,9 +86,11 @@ type guest struct {
 	stays bool // the SDK does not set Movable
 }
 
-func (w *world) guest(name string) *guest {
+func (w *world) guest(name string) *guest { return w.guestOn(name, 7) }
+
+func (w *world) guestOn(name string, conn uint64) *guest {
 	c := grid.Caller{User: grid.UserID("test", name), Username: name,
-		Origin: grid.OriginOf(2, 1), Conn: 7}
+		Origin: grid.OriginOf(2, 1), Conn: conn}
 	in := pack.NewCursor(w.shards.Command(w, grid.SlotOf(c.User[:]), session.KindOpen,
 		&session.OpenRequest{User: c.User, Origin: c.Origin, Conn: c.Conn, Secret: session.Secret{1}}))
 	opened, _ := session.DecodeOpenReply(&in)
@@ -457,7 +459,10 @@ func TestEachRemovedSessionGetsItsOwnReason(t *testing.T) {
 			var commands []string
 			for verb := range want {
 				guests[verb] = w.guest(verb).play("table4")
-				commands = append(commands, fmt.Sprint(verb, " ", uint64(guests[verb].Session)))
+			}
+			secondTab := w.guestOn("replace", 8).play("table4")
+			for verb, g := range map[string]*guest{"kick": guests["kick"], "keep": secondTab, "fail": guests["fail"]} {
+				commands = append(commands, fmt.Sprint(verb, " ", uint64(g.Session)))
 			}
 			_, _ = w.signal(guests["kick"].match, strings.Join(commands, ",")+last)
 			w.pass(time.Second)

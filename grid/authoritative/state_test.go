@@ -158,9 +158,9 @@ func FuzzMessages(f *testing.F) {
 		if newLoop(h, c.record).restore(b) == nil {
 			t.Error("a match goes on without a handler")
 		}
-		h.Take(b, nil)
+		h.Take(1, b, nil)
 		answered := make(chan []byte, 1)
-		h.Take(b, func(answer []byte) { answered <- answer })
+		h.Take(1, b, func(answer []byte) { answered <- answer })
 		<-answered
 	})
 }

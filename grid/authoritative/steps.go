@@ -9,7 +9,6 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/script/job"
 )
 

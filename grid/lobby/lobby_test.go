@@ -12,16 +12,46 @@ import (
 )
 
 func TestCodesAreForgiving(t *testing.T) {
-	want, _ := Key("race", "KÖ4Q")
-	for _, code := range []string{"kö4q", " k ö\t4q\r\n", "KÖ\u00a04Q", "\ufeffKö4q\u200b"} {
-		if got, err := Key("race", code); got != want || err != nil || !HasCode(got) {
+	for _, code := range []string{"kö4q", " k ö\t4q\r\n", "KÖ\u00a04Q", "\ufeffKö4q\u200b", "Ko\u03084Q", "KÖ-4Q",
+		"ｋö４Ｑ", "KÖ－4Q", "KÖー4Q", "KÖｰ4Q", "K–Ö‐4−Q"} {
+		if got, err := NormalCode(code); got != "KÖ4Q" || err != nil {
 			t.Errorf("%q: %q, %v", code, got, err)
 		}
 	}
-	for _, code := range []string{" ", "\xff", string(make([]byte, 3)), string(slices.Repeat([]byte("x"), 65))} {
-		if _, err := Key("race", code); err == nil {
+	for _, code := range []string{" ", "-", "\xff", string(make([]byte, 3)), string(slices.Repeat([]byte("x"), 65))} {
+		if _, err := NormalCode(code); err == nil {
 			t.Errorf("%q is a code", code)
 		}
+	}
+}
+
+// TestCodeOfLevel7StaysUsable checks that all nodes agree on a code with a hyphen, before and after the upgrade.
+func TestCodeOfLevel7StaysUsable(t *testing.T) {
+	for _, x := range []struct {
+		level          uint64
+		existing, want string
+	}{{7, "", "A-B"}, {7, "A-B", "A-B"}, {7, "AB", "AB"}, {8, "", "AB"}, {8, "A-B", "A-B"}, {8, "AB", "AB"}} {
+		s := grid.Services{FeatureLevel: func() uint64 { return x.level }}
+		got, err := StoredCode(&s, "a-b", func(form string) error {
+			if form != x.existing {
+				return ErrUnknownCode
+			}
+			return nil
+		})
+		if got != x.want || err != nil {
+			t.Errorf("%+v: got %q, %v", x, got, err)
+		}
+	}
+}
+
+func TestPublicKeysDiffer(t *testing.T) {
+	seen := map[string]bool{}
+	for _, values := range [][]string{nil, {"a"}, {"a", "b"}, {"ab"}, {"a\x01b"}, {"a\x00b"}, {`a"` + "\x01" + `"b`}} {
+		key := PublicKey("race", values)
+		if seen[key] || HasCode(key) {
+			t.Errorf("%q has the key %q", values, key)
+		}
+		seen[key] = true
 	}
 }
 

@@ -112,7 +112,7 @@ func (f *far) step(t *rapid.T) {
 		_, err := ask(f.world, c, KindEnd, &EndRequest{}, DecodeEndReply)
 		want(t, "end", err, fault.OK)
 	case what == 10:
-		_, err := f.do(KindDetach, bodyOf(&DetachRequest{f.user, e.origin, e.conn, 3}))
+		_, err := f.do(KindDetach, bodyOf(&DetachRequest{f.user, e.origin, e.conn, 3, false}))
 		want(t, "detach", err, fault.OK)
 	case what == 11:
 		f.tick(t, f.stamp)

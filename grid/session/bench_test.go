@@ -103,7 +103,7 @@ func BenchmarkSessions(b *testing.B) {
 	b.Run("detach-and-resume", func(b *testing.B) {
 		gridtest.Measure(b, func() {
 			i := x.who()
-			x.do(KindDetach, &DetachRequest{person(i), gateway, uint64(i), 60 * second})
+			x.do(KindDetach, &DetachRequest{person(i), gateway, uint64(i), 60 * second, false})
 			x.do(KindResume, &ResumeRequest{User: person(i), Session: x.ids[i], Origin: gateway,
 				Conn: uint64(i), Secret: secret(i), Next: secret(i)})
 		})
@@ -160,7 +160,7 @@ func BenchmarkSnapshot(b *testing.B) {
 		gridtest.Measure(b, func() {
 			x.sessions.Clone()
 			i := x.who()
-			x.do(KindDetach, &DetachRequest{person(i), gateway, uint64(i), 60 * second})
+			x.do(KindDetach, &DetachRequest{person(i), gateway, uint64(i), 60 * second, false})
 		})
 	})
 	gridtest.MeasureSnapshot(b, Decode, x.sessions)

@@ -28,7 +28,7 @@ func sample(t testing.TB) (w *world, attached, detached grid.SessionID) {
 	for kind, r := range map[grid.Kind]message{
 		KindResume: &ResumeRequest{User: alice, Session: attached, Origin: gateway2, Conn: 4,
 			Secret: secret(0), Next: secret(1)},
-		KindDetach: &DetachRequest{alice, gateway, 2, 10 * second},
+		KindDetach: &DetachRequest{alice, gateway, 2, 10 * second, false},
 	} {
 		_, err := w.do(kind, bodyOf(r))
 		want(t, "prepare the sample", err, fault.OK)
@@ -48,7 +48,7 @@ func bodies(t testing.TB) map[grid.Kind][]byte {
 		KindResume: &ResumeRequest{User: alice, Session: detached, Origin: gateway2, Conn: 9,
 			Secret: secret(2), Next: secret(3), Refresh: TokenID(attached, [8]byte{1}), RefreshUntil: 1 << 60},
 		KindConfirm: &ConfirmRequest{alice, attached, gateway2, 4},
-		KindDetach:  &DetachRequest{alice, gateway2, 4, second},
+		KindDetach:  &DetachRequest{alice, gateway2, 4, second, false},
 		presence.KindDropped: &presence.DroppedRequest{User: alice, Session: attached, Key: []byte(room("a")),
 			Code: fault.ResourceExhausted, Message: "full"},
 	} {

@@ -518,7 +518,7 @@ func (p *play) confirmOne() {
 func (p *play) detachOne() {
 	x := p.some()
 	grace := rapid.SampledFrom([]int64{-1, 0, second, 10 * second, math.MaxInt64}).Draw(p.draws, "grace")
-	r := DetachRequest{x.user, x.origin, x.conn, grace}
+	r := DetachRequest{x.user, x.origin, x.conn, grace, false}
 	out, err := p.do(KindDetach, bodyOf(&r))
 	same(p, "detach", out, decodeBool, p.model.detach(&r, p.stamp), err, fault.OK)
 }

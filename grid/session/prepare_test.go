@@ -159,7 +159,7 @@ func TestMessages(t *testing.T) {
 		"98" + uid + sid + "0304" + s2 + s3 + s3 + "cd03e8": &ResumeRequest{User: user, Session: 5, Origin: 3,
 			Conn: 4, Secret: s, Next: next, Refresh: grid.ID(next), RefreshUntil: 1000},
 		"94" + uid + sid + "0304":      &ConfirmRequest{user, 5, 3, 4},
-		"94" + uid + "0304" + "cd03e8": &DetachRequest{user, 3, 4, 1000},
+		"94" + uid + "0304" + "cd03e8": &DetachRequest{user, 3, 4, 1000, false},
 	} {
 		if got := hex.EncodeToString(bodyOf(r)); got != want {
 			t.Errorf("%T:\ngot  %s\nwant %s", r, got, want)

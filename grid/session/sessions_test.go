@@ -33,7 +33,7 @@ func (w *world) confirm(id grid.SessionID, o grid.Origin, conn uint64) error {
 
 func (w *world) detachConn(t *testing.T, o grid.Origin, conn uint64, grace int64) bool {
 	t.Helper()
-	out, err := w.do(KindDetach, bodyOf(&DetachRequest{alice, o, conn, grace}))
+	out, err := w.do(KindDetach, bodyOf(&DetachRequest{alice, o, conn, grace, false}))
 	want(t, "detach", err, fault.OK)
 	return gridtest.Whole(out, decodeBool)
 }

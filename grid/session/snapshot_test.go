@@ -28,7 +28,7 @@ func TestFormat(t *testing.T) {
 		Secret: Secret{15: 2}, Next: Secret{15: 7}})); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := w.do(KindDetach, bodyOf(&DetachRequest{user, 4, 6, 100})); err != nil {
+	if _, err := w.do(KindDetach, bodyOf(&DetachRequest{user, 4, 6, 100, false})); err != nil {
 		t.Fatal(err)
 	}
 	const zeros = "c410000000000000000000000000000000"
@@ -144,7 +144,7 @@ func crowded(t testing.TB) *world {
 		user, conn := person(i%500), uint64(i)
 		w.open(t, OpenRequest{User: user, Origin: gateway, Conn: conn, Spend: person(i), SpendUntil: 1 << 60})
 		if i%3 == 0 {
-			_, err := w.do(KindDetach, bodyOf(&DetachRequest{user, gateway, conn, second}))
+			_, err := w.do(KindDetach, bodyOf(&DetachRequest{user, gateway, conn, second, false}))
 			want(t, "detach", err, fault.OK)
 		}
 	}

@@ -3,6 +3,7 @@ package languages_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -53,8 +54,9 @@ type casino struct {
 	writes, crashAt atomic.Int64
 	databaseIsDown  atomic.Bool
 
-	mu    sync.Mutex
-	shown []match.DataEvent
+	mu       sync.Mutex
+	shown    []match.DataEvent
+	visitors []*visitor
 }
 
 // process is one life of the node. It implements the host's Gateways and Calls.
@@ -89,7 +91,10 @@ func (c *casino) load(language string) {
 	options := script.Options{Log: slog.New(slog.DiscardHandler)}
 	readers := map[string]script.Languages{"TypeScript": {js.Read}, "Lua": {lua.Read}}[language]
 	if language == "Go" {
-		options.Go = goProgram(c, func(i runtime.Initializer) error { return golang.Serve(i, "casino", goCasino) })
+		options.Go = goProgram(c, func(i runtime.Initializer) error {
+			return errors.Join(golang.Serve(i, "casino", goCasino), golang.Serve(i, "arena", goArena),
+				golang.Serve(i, "duel", goDuel))
+		})
 	}
 	modules, err := readers.Read(script.Directory{FS: os.DirFS("testdata/casino")})
 	c.must(err)
@@ -105,7 +110,7 @@ func (c *casino) restart() {
 		old.host.Close(context.Background())
 	}
 	p.host = authoritative.NewHost(authoritative.Options{Cluster: loneNode{life: p.life}, Gateways: p,
-		Open: c.runtime.OpenMatch, Rules: c.runtime.MatchRules, Clock: clock.Real(),
+		Open: c.runtime.OpenMatch, Rules: c.runtime.MatchRules, Clock: clock.Real(), SessionGrace: sessionGrace,
 		Log: slog.New(slog.NewTextHandler(c.Output(), nil))})
 	p.Client = c.shards.Client(func(s *grid.Services) { s.Matches = p.host })
 	c.node = p
@@ -179,6 +184,7 @@ func (p *process) Forward(e *grid.Effects) {
 		data, err := match.DecodeDataEvent(new(pack.NewCursor(slices.Clone(e.Of(push.Body)))))
 		if err == nil && !p.isDead.Load() {
 			p.shown = append(p.shown, data)
+			p.noteRecipients(data, e.Of(push.Audience))
 		}
 	}
 }

@@ -3,12 +3,14 @@ package languages_test
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/thronggrid/throng/golang"
 	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/authoritative/roster"
 )
 
 var (
@@ -24,8 +26,8 @@ var scenarios = map[string]func(*table){
 		x.leave("ada", byChoice)
 		x.leave("ada", byChoice)
 		x.wantLog("join ada 1, join bo 2, leave ada 1")
-		x.leave("bo", disconnected)
-		x.wantOver()
+		x.leave("bo", byChoice)
+		x.wantLog("leave bo 0")
 	},
 	"accept refuses only strangers": func(x *table) {
 		x.equal(x.join("ada", "pass", "wrong"), "refused: wrong password")
@@ -127,11 +129,11 @@ var scenarios = map[string]func(*table){
 		x.wantLog("away bo true")
 		x.wait(tickTime)
 		x.wantLog("leave bo 1")
-		x.wantDone("kick bo")
 	},
-	"a newcomer takes a seat that the server has freed": func(x *table) {
+	"a lapsed seat's player leaves before a newcomer joins": func(x *table) {
 		x.seat("ada", "bo", "cy")
 		x.leave("cy", replaced)
+		x.roster.Expire(x.now + roster.ReturnWait.Microseconds())
 		x.join("di")
 		x.wantLog("away cy true, leave cy 2, join di 3")
 	},
@@ -147,15 +149,9 @@ var scenarios = map[string]func(*table){
 		x.seat("host", "guest")
 		x.leave("host", byChoice)
 		x.wait(tickTime)
-		x.wantOver()
+		x.wantLog("leave host 1, leave guest 0")
 	},
 	"the match knows its code": func(x *table) { x.equal(x.signal("code"), "KJ4Q") },
-	"an unused match ends": func(x *table) {
-		x.wait(29 * time.Second)
-		x.wantLog("")
-		x.wait(2 * time.Second)
-		x.wantOver()
-	},
 	"nothing runs after the end": func(x *table) {
 		x.seat("ada")
 		x.say("ada", `["lock"]`, `["label"]`, `["bomb"]`, `["end"]`, `["say","late"]`)
@@ -184,7 +180,8 @@ func TestScenarios(t *testing.T) {
 			t.Parallel()
 			s := startServer(t, language)
 			rules, _ := s.MatchRules(gameName)
-			if rules != (authoritative.Rules{MaxPlayers: 3, Offered: true, Answers: true}) {
+			want := authoritative.Rules{MaxPlayers: 3, Offered: true, Answers: true, Defined: true}
+			if !reflect.DeepEqual(rules, want) {
 				t.Errorf("the rules are %+v", rules)
 			}
 			for name, run := range scenarios {
@@ -201,10 +198,13 @@ func TestMistakesInAGoDefinition(t *testing.T) {
 	type hidden struct{ Hands map[string][]*card }
 	start := func(map[string]any) *tableState { return nil }
 	for want, err := range map[string]error{
-		"State must be":    golang.Serve(nil, "g", golang.Definition[tableState]{}),
-		"TickRate must":    golang.Serve(nil, "g", golang.Definition[tableState]{State: start, TickRate: 61}),
-		"MaxPlayers must":  golang.Serve(nil, "g", golang.Definition[tableState]{State: start, MaxPlayers: -1}),
-		"Checkpoint, in s": golang.DefineMatch(nil, "g", golang.Definition[tableState]{State: start, Checkpoint: 1}),
+		"State must be":      golang.Serve(nil, "g", golang.Definition[tableState]{}),
+		"TickRate must":      golang.Serve(nil, "g", golang.Definition[tableState]{State: start, TickRate: 61}),
+		"MaxPlayers must":    golang.Serve(nil, "g", golang.Definition[tableState]{State: start, MaxPlayers: -1}),
+		"MaxSpectators must": golang.Serve(nil, "g", golang.Definition[tableState]{State: start, MaxSpectators: -1}),
+		"MatchBy must":       golang.Serve(nil, "g", golang.Definition[tableState]{State: start, MatchBy: []string{""}}),
+		"EmptyTime must":     golang.Serve(nil, "g", golang.Definition[tableState]{State: start, EmptyTime: new(-time.Second)}),
+		"Checkpoint, in s":   golang.DefineMatch(nil, "g", golang.Definition[tableState]{State: start, Checkpoint: 1}),
 		"card.suit would not be saved": golang.Serve(nil, "g", golang.Definition[hidden]{
 			State: func(map[string]any) *hidden { return &hidden{map[string][]*card{"a": {{suit: 1}}}} }}),
 	} {

@@ -16,10 +16,12 @@ import (
 	"github.com/thronggrid/throng/golang"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/authoritative/roster"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/named"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/scripttest"
+	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/grid/share"
 	"github.com/thronggrid/throng/js"
 	"github.com/thronggrid/throng/lua"
@@ -78,10 +80,14 @@ type table struct {
 	sessions []string // by id, less one
 	passed   time.Duration
 	idle     func() time.Duration
+	roster   *roster.Roster
+	stream   map[grid.SessionID]roster.Listing
+	now      int64 // the match's running time, in µs
 }
 
 func newTable(t testing.TB, s *server, moves bool) *table {
-	x := &table{TB: t, server: s, moves: moves}
+	x := &table{TB: t, server: s, moves: moves, roster: roster.New(),
+		stream: map[grid.SessionID]roster.Listing{}}
 	x.open()
 	var err error
 	x.settings, err = x.handler.Init([]byte("{}"))
@@ -147,6 +153,9 @@ func (x *table) join(session string, options ...string) (refusal string) {
 	if !accepted {
 		return "refused: " + reason
 	}
+	x.stream[who.Session] = roster.Listing{User: who.User, Name: who.Username}
+	x.roster.List(x.stream)
+	x.roster.Join(who.Session)
 	x.err = x.ready().Join(0, []authoritative.Player{who.Player})
 	return ""
 }
@@ -161,6 +170,14 @@ func (x *table) seat(sessions ...string) {
 
 func (x *table) leave(session string, how authoritative.Leaver) {
 	how.Player = x.player(session)
+	if m := x.roster.Member(how.Session); m != nil {
+		x.roster.Leave(how.Session)
+		delete(x.stream, how.Session)
+		x.roster.List(x.stream)
+		if how.Disconnected && !m.Kicked {
+			x.roster.Hold(how.User, how.Session, x.now+roster.ReturnWait.Microseconds())
+		}
+	}
 	x.err = x.ready().Leave(0, []authoritative.Leaver{how})
 }
 
@@ -188,6 +205,8 @@ func (x *table) wait(d time.Duration) {
 	for ; d > 0 && x.err == nil; d -= tickTime {
 		x.server.now.Add(tickTime.Milliseconds())
 		x.passed += tickTime
+		x.now += tickTime.Microseconds()
+		x.roster.Expire(x.now)
 		x.err = handler.Loop(0, x.inputs)
 		x.inputs = nil
 	}
@@ -253,11 +272,37 @@ func (x *table) Broadcast(e match.DataEvent, to []grid.SessionID) {
 	}
 }
 
-func (x *table) Kick(s grid.SessionID)    { x.record("kick %s", x.sessions[s-1]) }
-func (x *table) Replace(s grid.SessionID) { x.record("replace %s", x.sessions[s-1]) }
+func (x *table) Roster() *roster.Roster                { return x.roster }
+func (x *table) PartyOf(grid.SessionID) grid.ID        { return grid.ID{} }
+func (x *table) HoldSavedSeat(grid.ID, grid.SessionID) {}
+
+func (x *table) remove(verb string, s grid.SessionID) {
+	x.roster.Kick(s, session.Ending{})
+	x.record("%s %s", verb, x.sessions[s-1])
+}
+
+func (x *table) Kick(s grid.SessionID) { x.remove("kick", s) }
+
+func (x *table) KickUser(user grid.ID) {
+	for _, s := range x.roster.Sessions(user) {
+		x.Kick(s)
+	}
+	x.roster.TurnAway(user)
+}
+
+func (x *table) KeepOnly(kept grid.SessionID) {
+	for _, s := range x.roster.Sessions(x.roster.Member(kept).User) {
+		if s != kept && x.roster.IsPlaying(s) {
+			x.remove("replace", s)
+		}
+	}
+}
+
 func (x *table) FailJoin(s grid.SessionID, text string) {
+	x.roster.Kick(s, session.Ending{})
 	x.record("fail %s: %s", x.sessions[s-1], text)
 }
+
 func (x *table) Code() string          { return "KJ4Q" }
 func (x *table) SetLabel(label string) { x.record("label %s", label) }
 func (x *table) SetResult(text string) { x.record("result %s", text) }

@@ -53,7 +53,7 @@ func (v hostView) Call(to uint32, message []byte, done func([]byte, error)) {
 		done(nil, fault.New(fault.Unavailable, "the node is dead"))
 		return
 	}
-	host.Take(message, func(answer []byte) { done(answer, nil) })
+	host.Take(v.node.number, message, func(answer []byte) { done(answer, nil) })
 }
 
 // kill stops a node without a handover or a last checkpoint.

@@ -13,7 +13,6 @@ import (
 	calls "github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/match"
 	messages "github.com/thronggrid/throng/grid/named"
-	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/share"
 	"github.com/thronggrid/throng/grid/wallet"
@@ -51,7 +50,7 @@ type savedTable struct {
 // tableRules implements authoritative.Options.Rules.
 func tableRules(module string) (_ authoritative.Rules, found bool) {
 	rules := authoritative.Rules{MaxPlayers: tableSeats, Offered: true, Answers: true, Sleeps: true, Ends: true,
-		Durable: module == stakesModule}
+		Defined: true, Durable: module == stakesModule}
 	return rules, module == stakesModule || module == freeModule
 }
 
@@ -62,7 +61,7 @@ func (d *dealer) Rules() authoritative.Rules {
 }
 
 func (d *dealer) open(s defined.State) {
-	d.rules = defined.New(defined.Options{Game: cardGame{d}, Host: d.host, Log: d.w.log, MaxPlayers: tableSeats}, s)
+	d.rules = defined.New(defined.Options{Game: cardGame{d}, Host: d.host, Log: d.w.log}, s)
 }
 
 func (d *dealer) Init([]byte) (authoritative.Settings, error) {
@@ -73,7 +72,7 @@ func (d *dealer) Init([]byte) (authoritative.Settings, error) {
 }
 
 func (d *dealer) Save() ([]byte, error) {
-	return json.Marshal(savedTable{d.version, d.rules.State, d.table})
+	return json.Marshal(savedTable{d.version, d.rules.Save(), d.table})
 }
 
 func (d *dealer) Restore(_ int64, _ authoritative.Settings, state []byte) error {
@@ -146,7 +145,7 @@ func (d *dealer) Join(_ int64, who []authoritative.Player) error {
 func (d *dealer) Leave(_ int64, who []authoritative.Leaver) error {
 	return d.advance(func() {
 		for _, p := range who {
-			d.rules.Leave(presenceOf(p.Player), defined.Reason(script.LeaveReason(p)))
+			d.rules.Leave(p.User.String())
 		}
 	})
 }

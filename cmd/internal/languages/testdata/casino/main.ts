@@ -44,4 +44,37 @@ const casino = defineMatch({
   share: ({ hits, points }) => ({ hits, points }),
 });
 
-export const InitModule = serve({ casino });
+type Log = { log: string[] };
+
+const logging = {
+  state: (): Log => ({ log: [] }),
+  signal: ({ state }: { state: Log }) => state.log.splice(0).join(", "),
+};
+
+const arena = defineMatch({
+  ...logging,
+  maxPlayers: 3,
+  matchBy: ["mode"],
+  maxSpectators: 2,
+  emptySeconds: 100,
+  join(match, player) {
+    match.state.log.push(`join ${player.name}${player.party ? ` with ${player.party}` : ""}`);
+  },
+  leave: (match, player) => void match.state.log.push(`leave ${player.name}`),
+  messages: {
+    shout: (match) => match.send("shout", 1),
+    whisper: (match, player) => match.send("whisper", 1, player),
+  },
+  share: () => ({ common: 1 }),
+  shareWith: () => ({ secret: 1 }),
+});
+
+const duel = defineMatch({
+  ...logging,
+  maxPlayers: 2,
+  away: (match, player) => void match.state.log.push(`away ${player.name}`),
+  back: (match, player) => void match.state.log.push(`back ${player.name}`),
+  leave: (match) => match.end(),
+});
+
+export const InitModule = serve({ casino, arena, duel });
