@@ -98,6 +98,8 @@ func TestFlood(t *testing.T) {
 	inWorld(t, func(w *world) {
 		id := w.create("plain")
 		ann, bob := w.joined("ann", id), w.joined("bob", id)
+		w.send(ann, id, "say first") // the inputs that wait for a node's first route have a larger quota
+		time.Sleep(tick)
 		for _, data := range []string{"", strings.Repeat("x", match.DataBytesMax)} {
 			for range 1000 {
 				w.send(bob, id, data)
@@ -112,7 +114,7 @@ func TestFlood(t *testing.T) {
 			}
 		}
 		const large = authoritative.PlayerBytesMax/match.DataBytesMax - 1 // each message has a header
-		w.is(id, fmt.Sprint("count ", authoritative.InputsPerPlayerMax+2+large))
+		w.is(id, fmt.Sprint("count ", authoritative.InputsPerPlayerMax+3+large))
 		w.want("dropped", w.hosts[1].Stats().Dropped, fmt.Sprint(2000-authoritative.InputsPerPlayerMax-large))
 	})
 }

@@ -468,7 +468,7 @@ func TestEachRemovedSessionGetsItsOwnReason(t *testing.T) {
 			w.pass(time.Second)
 			for verb, g := range guests {
 				r, _ := call.Do(w.Context(), w.calls, g.Caller, session.GetEnding,
-					&session.EndingRequest{Key: string(match.Key(g.match))})
+					&session.EndingRequest{Key: string(match.Key(g.match)), Session: g.Session})
 				if got := r.Reason + ": " + r.Message; got != want[verb] {
 					t.Errorf("%s%s: %s", verb, last, got)
 				}

@@ -44,11 +44,13 @@ var backend = grid.Caller{Server: true}
 // casino runs the durable game on a real host, in simulated time. Its node can crash at any write.
 type casino struct {
 	*testing.T
-	shards  *slottest.Shards
-	runtime *script.Runtime
-	node    *process
-	id      grid.ID
-	ada     grid.Caller
+	shards *slottest.Shards
+	// slotsOffset is how far the slots' clock is ahead of the test's, in µs.
+	slotsOffset int64
+	runtime     *script.Runtime
+	node        *process
+	id          grid.ID
+	ada         grid.Caller
 
 	// writes counts the moments just before and after the host's writes. It crashes at crashAt.
 	writes, crashAt atomic.Int64
@@ -71,6 +73,7 @@ type process struct {
 func inCasino(t *testing.T, language string, test func(*casino)) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &casino{T: t, shards: slottest.New()}
+		c.slotsOffset = c.shards.Clock().Micros() - time.Now().UnixMicro()
 		c.load(language)
 		c.restart()
 		defer func() { c.node.host.Close(context.Background()) }()

@@ -126,10 +126,12 @@ func (c *casino) noteRecipients(e match.DataEvent, to grid.Audience) {
 	}
 }
 
+func (c *casino) tickSlots() { c.shards.Tick(c.slotsOffset + time.Now().UnixMicro()) }
+
 // pass lets time pass. It runs the slots' timers, and stands in for the pushes that report joins and leaves.
 func (c *casino) pass(d time.Duration) {
 	for ; d >= 0; d -= time.Second {
-		c.shards.Tick()
+		c.tickSlots()
 		c.node.host.Look(grid.EverySlot())
 		time.Sleep(max(min(d, time.Second), 100*time.Millisecond))
 		synctest.Wait()
@@ -143,7 +145,7 @@ func (c *casino) stopFor(d time.Duration, connected ...*visitor) {
 		v.disconnect(sessionGrace)
 	}
 	time.Sleep(d)
-	c.shards.Tick()
+	c.tickSlots()
 	c.restart()
 	c.pass(0)
 }

@@ -97,6 +97,8 @@ namespace Throng
         public const string MatchFinished = "match.finished";
 /// <summary>The match is full, or admits no more players.</summary>
         public const string MatchFull = "match.full";
+/// <summary>The player has a seat in this match: join it, or leave it before watching.</summary>
+        public const string MatchHasSeat = "match.has_seat";
 /// <summary>The match's handler could not add the player.</summary>
         public const string MatchJoinFailed = "match.join_failed";
 /// <summary>The player was removed from the match.</summary>
@@ -104,6 +106,8 @@ namespace Throng
 /// <summary>The match has no seat for this player: it is full or locked, or needs its
         /// code.</summary>
         public const string MatchNoSeat = "match.no_seat";
+/// <summary>The match has no room for this spectator, or its definition admits none.</summary>
+        public const string MatchNoSpectators = "match.no_spectators";
 /// <summary>The player was waiting alone, and now has a seat with others: call play
         /// again.</summary>
         public const string MatchReseated = "match.reseated";
@@ -413,7 +417,7 @@ namespace Throng
     public sealed partial class AuthoritativePlayReply
     {
         public Guid Id { get; internal set; } = Guid.Empty;
-/// <summary>The match's code, in upper case and without spaces.</summary>
+/// <summary>The match's code, in upper case, without spaces or hyphens.</summary>
         public string Code { get; internal set; } = "";
 
         internal static AuthoritativePlayReply Decode(Reader r)
@@ -3747,7 +3751,8 @@ namespace Throng
 /// <summary>Finds an open match or creates one, and reserves seats in it for 15 seconds. Players
         /// who have a seat get that match again. Join it next.</summary>
 /// <param name="module">Name of the handler.</param>
-/// <param name="code">Players who give the same code meet; case and spaces do not count.</param>
+/// <param name="code">Players who give the same code meet; case, width, spaces and hyphens do not
+        /// count.</param>
 /// <param name="params">A JSON object for the handler, if the match is created.</param>
 /// <param name="users">For backends: the players to seat together.</param>
 /// <param name="existing">Fails unless a match has the code, instead of creating one.</param>
@@ -3769,6 +3774,33 @@ namespace Throng
                 if (n > 5) _ = except is { } v5 ? w.Field("except").Id(v5) : w.Nil();
                 if (n > 6) w.Field("existing").Bool(existing ?? false);
                 if (n > 7) w.Field("newCode").Bool(newCode ?? false);
+            }, AuthoritativePlayReply.Decode, null, cancel);
+
+/// <summary>Joins a match as a spectator.</summary>
+/// <param name="code">The match's code, if it has one.</param>
+/// <param name="paced">The client reads shared state in the binary format, and reports its
+        /// progress.</param>
+        public Task<AuthoritativeJoinReply> WatchAsync(Guid id, string? code = null, bool? paced = null, CancellationToken cancel = default) =>
+            _sender.Send("match.watch", 0x2006, Mode.Repeatable, w =>
+            {
+                var n = paced != null ? 3 : code != null ? 2 : 1;
+                w.Array(n);
+                w.Field("id").Id(id);
+                if (n > 1) w.Field("code").String(code ?? "");
+                if (n > 2) w.Field("paced").Bool(paced ?? false);
+            }, AuthoritativeJoinReply.Decode, StreamId.Match(id), cancel);
+
+/// <summary>Looks up the match that has a code. It reserves no seat.</summary>
+/// <param name="module">Name of the handler.</param>
+/// <param name="code">The match's code.</param>
+        public Task<AuthoritativePlayReply> FindCodeAsync(string module, string code, CancellationToken cancel = default) =>
+            _sender.Send("match.find_code", 0x2007, Mode.Read, w =>
+            {
+                var n = 2;
+                w.Array(n);
+                w.Field("module").String(module);
+                w.Field("code").NotEmpty(code);
+                w.Field("code").String(code);
             }, AuthoritativePlayReply.Decode, null, cancel);
     }
 

@@ -116,12 +116,16 @@ export type Reason =
   | "match.finished"
   /** The match is full, or admits no more players. */
   | "match.full"
+  /** The player has a seat in this match: join it, or leave it before watching. */
+  | "match.has_seat"
   /** The match's handler could not add the player. */
   | "match.join_failed"
   /** The player was removed from the match. */
   | "match.kicked"
   /** The match has no seat for this player: it is full or locked, or needs its code. */
   | "match.no_seat"
+  /** The match has no room for this spectator, or its definition admits none. */
+  | "match.no_spectators"
   /** The player was waiting alone, and now has a seat with others: call play again. */
   | "match.reseated"
   /** An operator has ended the match. */
@@ -449,6 +453,23 @@ function writeAccountUnlinkRequest(w: Writer, v: AccountUnlinkRequest): void {
   v.id == null ? w.nil() : w.field("id").string(v.id);
 }
 
+/** Looks up the match that has a code. It reserves no seat. */
+export interface AuthoritativeFindRequest {
+  /** Name of the handler. */
+  module: string;
+  /** The match's code. */
+  code: string;
+}
+
+function writeAuthoritativeFindRequest(w: Writer, v: AuthoritativeFindRequest): void {
+  checkNames(v, "module code");
+  const n = 2;
+  w.array(n);
+  w.field("module").string(v.module);
+  checkNotEmpty(v.code, "code");
+  w.field("code").string(v.code);
+}
+
 /** Asks for the directory entry of an authoritative match. */
 export interface AuthoritativeGetRequest {
   id: string;
@@ -513,7 +534,7 @@ function writeAuthoritativeJoinRequest(w: Writer, v: AuthoritativeJoinRequest): 
 /** Holds the id of the match in which the players have seats. */
 export interface AuthoritativePlayReply {
   id: string;
-  /** The match's code, in upper case and without spaces. */
+  /** The match's code, in upper case, without spaces or hyphens. */
   code: string;
 }
 
@@ -534,7 +555,7 @@ function readAuthoritativePlayReply(r: Reader): AuthoritativePlayReply {
 export interface AuthoritativePlayRequest {
   /** Name of the handler. */
   module: string;
-  /** Players who give the same code meet; case and spaces do not count. */
+  /** Players who give the same code meet; case, width, spaces and hyphens do not count. */
   code?: string;
   /** A JSON object for the handler, if the match is created. */
   params?: Json;
@@ -603,6 +624,24 @@ function readAuthoritativeSeatedEvent(r: Reader): AuthoritativeSeatedEvent {
   };
   r.skip(n - 5);
   return value;
+}
+
+/** Joins a match as a spectator. */
+export interface AuthoritativeWatchRequest {
+  id: string;
+  /** The match's code, if it has one. */
+  code?: string;
+  /** The client reads shared state in the binary format, and reports its progress. */
+  paced?: boolean;
+}
+
+function writeAuthoritativeWatchRequest(w: Writer, v: AuthoritativeWatchRequest): void {
+  checkNames(v, "id code paced");
+  const n = v.paced !== undefined ? 3 : v.code !== undefined ? 2 : 1;
+  w.array(n);
+  w.field("id").id(v.id);
+  if (n > 1) w.field("code").string(v.code ?? "");
+  if (n > 2) w.field("paced").bool(v.paced ?? false);
 }
 
 /**
@@ -4601,6 +4640,16 @@ export const MATCH_PLAY: Operation<AuthoritativePlayRequest, AuthoritativePlayRe
 };
 
 /** @internal */
+export const MATCH_WATCH: Operation<AuthoritativeWatchRequest, AuthoritativeJoinReply> = {
+  name: "match.watch", kind: 0x2006, mode: "repeatable", write: writeAuthoritativeWatchRequest, read: readAuthoritativeJoinReply,
+};
+
+/** @internal */
+export const MATCH_FIND_CODE: Operation<AuthoritativeFindRequest, AuthoritativePlayReply> = {
+  name: "match.find_code", kind: 0x2007, mode: "read", write: writeAuthoritativeFindRequest, read: readAuthoritativePlayReply,
+};
+
+/** @internal */
 export const PARTY_CREATE: Operation<PartySettingsRequest, void> = {
   name: "party.create", kind: 0x0d01, mode: "numbered", write: writePartySettingsRequest, read: () => {},
 };
@@ -5111,6 +5160,12 @@ export class Operations {
      */
     play: (request: AuthoritativePlayRequest, options?: CallOptions): Promise<AuthoritativePlayReply> =>
       this.#send(MATCH_PLAY, request, options),
+    /** Joins a match as a spectator. */
+    watch: (request: AuthoritativeWatchRequest, options?: CallOptions): Promise<AuthoritativeJoinReply> =>
+      this.#send(MATCH_WATCH, request, options, `match:${request?.id}`),
+    /** Looks up the match that has a code. It reserves no seat. */
+    findCode: (request: AuthoritativeFindRequest, options?: CallOptions): Promise<AuthoritativePlayReply> =>
+      this.#send(MATCH_FIND_CODE, request, options),
   };
 
   readonly party = {

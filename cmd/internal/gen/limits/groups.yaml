@@ -14,7 +14,7 @@ sections:
 # sizes that no game reaches, and the defaults and ranges of configuration keys.
 internal: [
   durable/backup., durable/snapshot., durable/wal., grid.RequestsMax, grid/account.Rows,
-  grid/account.Secret, grid/chat.Ahead, grid/core/bulk.Batch, grid/core/call.Transactions,
+  grid/account.Secret, grid/authoritative/roster., grid/chat.Ahead, grid/core/bulk.Batch, grid/core/call.Transactions,
   grid/core/call.Workers, grid/core/rate., grid/core/slot., grid/core/telemetry.,
   grid/directory.PageBytes, grid/directory.Steps, grid/leaderboard.Attempts,
   grid/leaderboard.BoardMetadata, grid/leaderboard.Cursor, grid/leaderboard.PageRecords,
@@ -362,6 +362,13 @@ groups:
       - {limit: grid/lobby.CodeBytesMax, bounds: "the code of a match, without spaces", hit: INVALID_ARGUMENT}
       - {limit: grid/lobby.SeatsPerSlotMax, bounds: "players who have found their match with play, per handler", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/authoritative.PlayersMax, bounds: "sessions in a match", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/authoritative.SpectatorsMax, bounds: "a definition's maxSpectators", hit: FAILED_PRECONDITION}
+      - {limit: grid/authoritative.SpectatorsPerUserMax, bounds: "one user's sessions that watch a match", hit: match.no_spectators}
+      - {limit: grid/authoritative.EmptyTimeMax, bounds: "how long a match that a player has created stays open while it is empty", hit: the match ends}
+      - {limit: grid/authoritative.EmptyPerUserMax, bounds: "one player's matches on a node that stay open after 30 s without players", hit: the next one ends}
+      - {limit: grid/authoritative.EmptyPerNodeMax, bounds: "all such matches on a node", hit: the next one ends}
+      - {limit: grid/authoritative.MatchByMax, bounds: "the options in a definition's matchBy", hit: FAILED_PRECONDITION}
+      - {limit: grid/authoritative.MatchByValueBytesMax, bounds: "the value of such an option", hit: INVALID_ARGUMENT}
       - {limit: grid/authoritative.PlayerBytesMax, bounds: "the total size of a session's waiting messages of up to 16 KiB each, per 128 of match_inputs_max", hit: dropped and counted}
       - {limit: grid/authoritative.InputBytesMax, bounds: "the total size of all such messages in a match", hit: dropped and counted}
       - {limit: grid/authoritative.LargeInputBytesMax, bounds: "the total size of the larger waiting messages in a match; a session that has 1 MiB of them can add no more", hit: dropped and counted}

@@ -285,7 +285,7 @@ class AuthoritativeJoinReply:
 class AuthoritativePlayReply:
 	extends ThrongResult
 	var id: String = ""
-## The match's code, in upper case and without spaces.
+## The match's code, in upper case, without spaces or hyphens.
 	var code: String = ""
 
 	func _read(r: Reader) -> AuthoritativePlayReply:
@@ -4393,7 +4393,7 @@ class MatchOperations:
 	## [br][param module]:
 ## Name of the handler.
 	## [br][param code]:
-## Players who give the same code meet; case and spaces do not count.
+## Players who give the same code meet; case, width, spaces and hyphens do not count.
 	## [br][param params]:
 ## A JSON object for the handler, if the match is created.
 	## [br][param users]:
@@ -4459,6 +4459,52 @@ class MatchOperations:
 			w.field("new_code").boolean(new_code)
 		var reply := AuthoritativePlayReply.new()
 		await _sender.send("match.play", 0x2005, Sender.Mode.REPEATABLE, w, reply, "", cancel)
+		return reply
+
+## Joins a match as a spectator.
+	## [br][param code]:
+## The match's code, if it has one.
+	## [br][param paced]:
+## The client reads shared state in the binary format, and reports its progress.
+	func watch(
+		id: String,
+		code: String = "",
+		paced: bool = false,
+		cancel: ThrongCancel = null,
+	) -> AuthoritativeJoinReply:
+		var w := Writer.new()
+		var n := 1
+		if code:
+			n = 2
+		if paced:
+			n = 3
+		w.array(n)
+		w.field("id").id(id)
+		if n > 1:
+			w.field("code").string(code)
+		if n > 2:
+			w.field("paced").boolean(paced)
+		var reply := AuthoritativeJoinReply.new()
+		await _sender.send("match.watch", 0x2006, Sender.Mode.REPEATABLE, w, reply, "match:" + id, cancel)
+		return reply
+
+## Looks up the match that has a code. It reserves no seat.
+	## [br][param module]:
+## Name of the handler.
+	## [br][param code]:
+## The match's code.
+	func find_code(
+		module: String,
+		code: String,
+		cancel: ThrongCancel = null,
+	) -> AuthoritativePlayReply:
+		var w := Writer.new()
+		var n := 2
+		w.array(n)
+		w.field("module").string(module)
+		w.field("code").string(code)
+		var reply := AuthoritativePlayReply.new()
+		await _sender.send("match.find_code", 0x2007, Sender.Mode.READ, w, reply, "", cancel)
 		return reply
 
 

@@ -86,12 +86,16 @@ const MATCH_FAILED := "match.failed"
 const MATCH_FINISHED := "match.finished"
 ## The match is full, or admits no more players.
 const MATCH_FULL := "match.full"
+## The player has a seat in this match: join it, or leave it before watching.
+const MATCH_HAS_SEAT := "match.has_seat"
 ## The match's handler could not add the player.
 const MATCH_JOIN_FAILED := "match.join_failed"
 ## The player was removed from the match.
 const MATCH_KICKED := "match.kicked"
 ## The match has no seat for this player: it is full or locked, or needs its code.
 const MATCH_NO_SEAT := "match.no_seat"
+## The match has no room for this spectator, or its definition admits none.
+const MATCH_NO_SPECTATORS := "match.no_spectators"
 ## The player was waiting alone, and now has a seat with others: call play again.
 const MATCH_RESEATED := "match.reseated"
 ## An operator has ended the match.
