@@ -30,7 +30,8 @@ func holdSeat(
 ) error {
 	cmd := reserveCommand{key: key, user: c.User, session: c.Session}
 	err := reserveSeat(ctx, &s, cmd)
-	if errors.Is(err, lobby.ErrFull) || errors.Is(err, lobby.ErrUnknownCode) {
+	isRefused := errors.Is(err, lobby.ErrFull) || errors.Is(err, ErrClosed)
+	if isRefused || errors.Is(err, lobby.ErrUnknownCode) {
 		return err
 	}
 	if err == nil {

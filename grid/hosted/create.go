@@ -34,16 +34,30 @@ type CreateRequest struct {
 }
 
 func (r *CreateRequest) validate() error {
-	switch {
-	case r.Limit < 1 || r.Limit > PlayersMax:
-		return fault.InvalidOrOver(r.Limit > 0, "a limit of %d players: use 1 to %d",
-			r.Limit, PlayersMax)
-	case len(r.Label) > LabelBytesMax:
-		return fault.OverLimit("a label of %d bytes: use up to %d", len(r.Label), LabelBytesMax)
-	case !utf8.ValidString(r.Label):
-		return fault.New(fault.InvalidArgument, "the label is not UTF-8")
-	case int64(r.WaitMs) > WaitMax.Milliseconds():
+	err := cmp.Or(checkLimit(r.Limit), checkLabel(r.Label))
+	if err != nil {
+		return err
+	}
+	if int64(r.WaitMs) > WaitMax.Milliseconds() {
 		return fault.OverLimit("a wait of %d ms: use up to %d", r.WaitMs, WaitMax.Milliseconds())
+	}
+	return nil
+}
+
+func checkLimit(limit int) error {
+	if limit < 1 || limit > PlayersMax {
+		return fault.InvalidOrOver(limit > 0, "a limit of %d players: use 1 to %d",
+			limit, PlayersMax)
+	}
+	return nil
+}
+
+func checkLabel(label string) error {
+	switch {
+	case len(label) > LabelBytesMax:
+		return fault.OverLimit("a label of %d bytes: use up to %d", len(label), LabelBytesMax)
+	case !utf8.ValidString(label):
+		return fault.New(fault.InvalidArgument, "the label is not UTF-8")
 	}
 	return nil
 }
@@ -80,7 +94,11 @@ func (g *gateway) create(ctx context.Context, c *grid.Caller, r *CreateRequest) 
 	wait := cmp.Or(time.Duration(r.WaitMs)*time.Millisecond, defaultWait)
 	cmd := startCommand{user: c.User, session: c.Session, settings: settings{
 		code: code, label: r.Label, limit: r.Limit, wait: wait.Microseconds(),
-		public: r.Public && !c.Shadowed, handover: r.Handover}}
+		handover: r.Handover}}
+	cmd.settings.setPublic(r.Public, c.Shadowed)
+	if !g.AtLevel(updateLevel) {
+		cmd.settings.isShadowed = false // older nodes do not know the field
+	}
 	if code == "" {
 		return g.startWithNewCode(ctx, cmd, nonce)
 	}
@@ -164,6 +182,11 @@ func (s *Matches) start(t *grid.Turn, r startCommand) (Listing, error) {
 	}
 	m := &record{id: r.id, settings: r.settings, host: r.session, term: 1,
 		seats: []seat{r.creatorSeat(t)}}
+	if t.FeatureLevel >= updateLevel {
+		m.revision = 1
+	} else {
+		m.settings.isShadowed = false // as on a replica that does not know the field
+	}
 	s.update(t, m)
 	return m.listing(), nil
 }

@@ -10,13 +10,15 @@
 //	grid/presence    reports arrivals, absences and leaves (seats.go)
 //	Approve          lets a guest succeed the host (host.go)
 //	Store, Load      let the host keep a snapshot for its successor (host.go)
+//	Update           lets the host close the match, or change its listing and limit (update.go)
 //
 // The players' data is ordinary match data (package match), and never reaches this package.
 //
 // # Invariants
 //
 //	I1  A code names at most one match, and is free once that match has ended.
-//	I2  Each presence on a match's stream has a seat, and there are no more than its limit.
+//	I2  Each presence on a match's stream has a seat, and there are no more than its limit. A
+//	    lowered limit removes nobody, and holds once enough players have left.
 //	I3  A match has at most one host, who has a seat. Its term rises whenever the host changes.
 //	I4  Only the host can store or load the snapshot, and it stores only in its current term.
 //	I5  A host loses its role only by leaving, or by being away for the whole wait while another
@@ -24,6 +26,9 @@
 //	I6  A match without handover or an approved guest ends instead. Any match ends with its last
 //	    seat.
 //	I7  A guest's reservation lasts only while its join is under way, unless its gateway dies.
+//	I8  A closed match reserves a seat only for a user who replaces an absent session of their own.
+//	I9  The settings belong to the match. Only a backend, or the host in its current term, changes
+//	    them, and each change raises the revision.
 //
 // # Concurrency, failure and limits
 //

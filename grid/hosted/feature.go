@@ -6,6 +6,7 @@ import (
 	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/session"
 )
 
 // Message kinds of the client requests.
@@ -19,6 +20,7 @@ const (
 	KindRemove  grid.Kind = 0x2507
 	KindClose   grid.Kind = 0x2508
 	KindApprove grid.Kind = 0x2509
+	KindUpdate  grid.Kind = 0x250A
 )
 
 // KindChanged is the push of a match's Host.
@@ -58,6 +60,8 @@ var (
 	Close = grid.Operation[*Request, struct{}]{Decode: grid.DecodeNothing,
 		Kind: KindClose, Name: "hosted.close", Write: true, Frees: true,
 		Priority: grid.Essential, Expose: grid.SDK}
+	Update = grid.Operation[*UpdateRequest, Host]{Decode: DecodeHost,
+		Kind: KindUpdate, Name: "hosted.update", Write: true, Since: updateLevel, Expose: grid.SDK}
 )
 
 // Feature registers hosted matches with a node.
@@ -68,7 +72,9 @@ var Feature = grid.Feature{
 	Scopes: "matches",
 	Pushes: []grid.PushType{grid.PushOf[Host](KindChanged, "hosted.changed", "all on S")},
 	Ops: func(s grid.Services) []grid.Op {
-		g := &gateway{Services: s, storeLimit: rate.Every(storeInterval, StoreBurstMax, "")}
+		g := &gateway{Services: s,
+			storeLimit:  rate.Every(storeInterval, StoreBurstMax, ""),
+			updateLimit: rate.Every(updateInterval, UpdateBurstMax, "")}
 		return []grid.Op{
 			Create.ServedBy(readCreate, g.create, appendListing),
 			Find.ServedBy(readFind, g.find, appendListing),
@@ -79,6 +85,7 @@ var Feature = grid.Feature{
 			grid.Prepared(Remove, prepareRemove),
 			grid.Prepared(Close, prepare),
 			grid.Prepared(Approve, prepareApprove),
+			grid.Prepared(Update, g.prepareUpdate),
 		}
 	},
 	Internal: []grid.Op{
@@ -97,8 +104,10 @@ var Feature = grid.Feature{
 // gateway serves the operations on the caller's node.
 type gateway struct {
 	grid.Services
-	stores     rate.Buckets // by user
-	storeLimit rate.Limit
+	stores      rate.Buckets // by user
+	storeLimit  rate.Limit
+	updates     rate.Buckets // by user
+	updateLimit rate.Limit
 }
 
 // The errors of hosted matches. Package lobby has the errors about codes and seats.
@@ -107,6 +116,10 @@ var (
 		"the hosted match has ended, or never existed")
 	ErrNotHost = fault.Define(fault.PermissionDenied, "hosted.not_host",
 		"only the match's current host may do this: see hosted.get")
+	// ErrClosed has the reason of a removal. A host removes the players who arrive just before its
+	// match closes, and a game should not need two cases for one refusal.
+	ErrClosed = &fault.Error{Code: fault.PermissionDenied, Reason: session.Kicked.Err().Reason,
+		Message: "the host has closed the match to new players"}
 )
 
 // listedKey returns the key of a match's entry in the directory.

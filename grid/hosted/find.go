@@ -21,11 +21,13 @@ type Listing struct {
 	ID      grid.ID
 	Code    string // in upper case and without spaces
 	Label   string
-	Players int `codec:"size"` // the seats that are taken, also by absent players
-	Limit   int `codec:"size"`
+	Players int  `codec:"size"` // the seats that are taken, also by absent players
+	Limit   int  `codec:"size"`
+	Closed  bool `codec:"omitempty"` // the host lets no new players in
 }
 
-func (l Listing) isOpen() bool { return l.Players < l.Limit }
+// isOpen reports whether a new player can join.
+func (l Listing) isOpen() bool { return !l.Closed && l.Players < l.Limit }
 
 // FindRequest looks up a hosted match by its code. Join the match by its id next.
 //
@@ -39,7 +41,7 @@ type FindRequest struct {
 //codec:generate request read=readList required=0
 type ListRequest struct {
 	Query  string // a filter on the labels, such as +label.map:cave
-	Open   bool   // only matches with a free seat
+	Open   bool   // only matches that have a free seat and are not closed
 	Limit  int    `codec:"size"`   // the page size; the default and maximum is 100
 	Cursor []byte `codec:"cursor"` // Next from the previous page, or nil
 }
@@ -67,6 +69,8 @@ type view struct {
 	listing Listing
 	host    grid.SessionID `codec:"nil"`
 	seats   []seat
+	// isUnlisted is set if the host may have withdrawn the match from the directory.
+	isUnlisted bool `codec:"omitempty"`
 }
 
 func (s *Matches) inspect(q inspectQuery) (view, error) {
@@ -77,7 +81,8 @@ func (s *Matches) inspect(q inspectQuery) (view, error) {
 	if m == nil {
 		return view{}, lobby.ErrUnknownCode
 	}
-	return view{m.listing(), m.host, m.seats}, nil
+	isUnlisted := m.revision > 0 && !m.settings.public
+	return view{m.listing(), m.host, m.seats, isUnlisted}, nil
 }
 
 func inspectCode(ctx context.Context, calls grid.Calls, code string) (view, error) {
@@ -117,17 +122,24 @@ func (g *gateway) list(ctx context.Context, c *grid.Caller, r *ListRequest) (Pag
 	}
 	all := make([]Listing, len(found.Entries))
 	err = call.Each(len(all), func(i int) error {
-		v, err := inspectKey(ctx, g.Calls, match.Key(found.Entries[i].ID))
-		all[i] = v.listing
+		entry := &found.Entries[i]
+		v, err := inspectKey(ctx, g.Calls, match.Key(entry.ID))
 		if errors.Is(err, lobby.ErrUnknownCode) {
 			return nil
 		}
+		if r.stillSelects(entry, &v) {
+			all[i] = v.listing
+		}
 		return err
 	})
-	isOutdated := func(l Listing) bool {
-		hasEnded := l == Listing{}
-		hasFilledUp := r.Open && !l.isOpen()
-		return hasEnded || hasFilledUp
-	}
+	isOutdated := func(l Listing) bool { return l == Listing{} }
 	return Page{slices.DeleteFunc(all, isOutdated), found.Next}, err
+}
+
+// stillSelects reports whether a match belongs on the page for which its entry was found. The
+// directory learns of each change a moment after the match.
+func (r *ListRequest) stillSelects(entry *directory.Entry, v *view) bool {
+	hasClosed := r.Open && !v.listing.isOpen()
+	hasOtherLabel := r.Query != "" && entry.Label != v.listing.Label
+	return !v.isUnlisted && !hasClosed && !hasOtherLabel
 }

@@ -14,6 +14,7 @@ import (
 func (s *Matches) update(t *grid.Turn, m *record) {
 	old := s.get(m.key())
 	m.expireSeats(t)
+	m.trimKeptSeats()
 	needsHost := m.needsHost(t.Stamp)
 	isOrphaned := needsHost && !m.hasHeir()
 	if len(m.seats) == 0 || isOrphaned {
@@ -25,7 +26,8 @@ func (s *Matches) update(t *grid.Turn, m *record) {
 	}
 	s.put(m)
 	updateDirectory(t, old, m)
-	if old != nil && old.term != m.term && t.Effects != nil {
+	hasNews := old != nil && (old.term != m.term || old.revision != m.revision)
+	if hasNews && t.Effects != nil {
 		t.Effects.Broadcast(t, m.key(), KindChanged, appendHost(t.Effects.Begin(), m.hostState()))
 	}
 }
@@ -88,11 +90,14 @@ func updateDirectory(t *grid.Turn, old, m *record) {
 	switch {
 	case wasListed && !isListed:
 		directory.Remove(t, listedKey(old.id))
-	// An entry has only the label, which never changes, and whether a seat is free.
-	case isListed && (!wasListed || old.listing().isOpen() != m.listing().isOpen()):
-		entry := directory.Entry{Open: m.listing().isOpen(), Label: m.settings.label}
-		directory.Put(t, listedKey(m.id), entry)
+	case isListed && (!wasListed || old.entry() != m.entry()):
+		directory.Put(t, listedKey(m.id), m.entry())
 	}
+}
+
+// entry returns what a search needs. It omits the number of players, which changes more often.
+func (m *record) entry() directory.Entry {
+	return directory.Entry{Open: m.listing().isOpen(), Label: m.settings.label}
 }
 
 // Announce implements grid.AnnouncedState. It repeats who the host is, in case the push was lost.

@@ -15,8 +15,9 @@ import (
 //codec:generate request read=.read
 type Request struct{ ID grid.ID }
 
-// Host says who hosts a match. It is pushed when it changes, and to a session that enters or
-// returns. Keep the one with the highest term.
+// Host says who hosts a match, and with which settings. It is pushed when it changes, and to a
+// session that enters or returns. Keep the host with the highest term, and the settings with the
+// highest revision.
 //
 //codec:generate reply append=appendHost decode=DecodeHost
 type Host struct {
@@ -24,6 +25,12 @@ type Host struct {
 	// the host's session; none while the host has left and all guests are away
 	Session grid.SessionID `codec:"nil"`
 	Term    uint64         // 1 for the creator, and higher after each change of the host
+	// higher after each change of the settings; 0 if the following fields are missing
+	Revision uint64 `codec:"omitempty"`
+	Open     bool   `codec:"grouped"` // new players may join
+	Public   bool   `codec:"grouped"`
+	Label    string `codec:"grouped"`
+	Limit    int    `codec:"size,grouped"`
 }
 
 // StoreRequest replaces the snapshot that the next host can load. Only the host may send it.
@@ -98,13 +105,16 @@ func (g *gateway) prepareStore(c *grid.Caller, r StoreRequest) (command, error) 
 	return cmd, g.admitStore(c.User)
 }
 
-// admitStore limits the rate on the gateway, so that a refused snapshot never reaches the log.
-func (g *gateway) admitStore(user grid.ID) error {
+// take limits a user's rate on the gateway, so that a refused request never reaches the log.
+func (g *gateway) take(buckets *rate.Buckets, limit *rate.Limit, user grid.ID) error {
 	if g.Clock == nil {
 		return nil
 	}
-	now := g.Clock.Micros() * int64(time.Microsecond)
-	err := g.stores.Take(rate.Key(user), &g.storeLimit, now)
+	return buckets.Take(rate.Key(user), limit, g.Clock.Micros()*int64(time.Microsecond))
+}
+
+func (g *gateway) admitStore(user grid.ID) error {
+	err := g.take(&g.stores, &g.storeLimit, user)
 	if err == nil {
 		return nil
 	}

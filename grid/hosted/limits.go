@@ -13,12 +13,16 @@ const (
 	// StoreBurstMax is how many snapshots a player may store at once, and then one each
 	// storeInterval. Each is written to the log of every replica.
 	StoreBurstMax = 5
+	// UpdateBurstMax is how many changes of settings a player may make at once, and then one each
+	// updateInterval. Each is pushed to all members.
+	UpdateBurstMax = 10
 	// WaitMax is the longest wait for an absent host.
 	WaitMax = 10 * time.Minute
 )
 
 const (
-	storeInterval = 500 * time.Millisecond
+	storeInterval  = 500 * time.Millisecond
+	updateInterval = 500 * time.Millisecond
 	// defaultWait outlasts a reconnect to another node, and the SDKs' longest backoff.
 	defaultWait = 10 * time.Second
 	// reservationLife is how long a seat waits for its session, as in an authoritative match.

@@ -8,7 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid/match"
 )
 
-// settings are what a match's creator chooses.
+// settings are what a match's creator chooses. Its host can change some of them; see update.go.
 type settings struct {
 	code     string
 	label    string
@@ -16,7 +16,18 @@ type settings struct {
 	wait     int64 // for an absent host, in µs
 	public   bool
 	handover bool
+	isClosed bool `codec:"omitempty"` // to new players
+	// isShadowed is set instead of public for a shadow-banned host, who must not learn of the ban.
+	isShadowed bool `codec:"omitempty"`
 }
+
+func (s *settings) setPublic(public, isShadowed bool) {
+	s.public = public && !isShadowed
+	s.isShadowed = public && isShadowed
+}
+
+// seemsPublic reports whether the match is public as far as its members know.
+func (s *settings) seemsPublic() bool { return s.public || s.isShadowed }
 
 // record is the state of one match.
 //
@@ -28,6 +39,11 @@ type record struct {
 	term     uint64
 	seats    []seat // oldest first
 	snapshot []byte // never modified, so copies of the record share it
+	// revision rises with each change of the settings. It starts at 1, or at 0 below updateLevel.
+	revision uint64 `codec:"omitempty"`
+	// keptSeats is how many seats are still taken from before the limit was lowered. It is 0 once
+	// they fit the limit.
+	keptSeats int `codec:"size,omitempty"`
 }
 
 // seat is a session's place in a match.
@@ -113,10 +129,23 @@ func (m *record) due() int64 {
 	return at
 }
 
-// listing caps the players, because a seat that replaces an absent one can exceed the limit.
+// capacity returns how many sessions may be on the stream. A lowered limit does not count against
+// the players who had a seat, even if they return with a new session.
+func (m *record) capacity() int { return max(m.settings.limit, m.keptSeats) }
+
+// trimKeptSeats lowers the capacity towards the limit as players leave.
+func (m *record) trimKeptSeats() {
+	m.keptSeats = min(m.keptSeats, len(m.seats))
+	if m.keptSeats <= m.settings.limit {
+		m.keptSeats = 0
+	}
+}
+
+// listing caps the players, because a seat that replaces an absent one can exceed the capacity.
 func (m *record) listing() Listing {
 	return Listing{ID: m.id, Code: m.settings.code, Label: m.settings.label,
-		Players: min(len(m.seats), m.settings.limit), Limit: m.settings.limit}
+		Players: min(len(m.seats), m.capacity()), Limit: m.settings.limit,
+		Closed: m.settings.isClosed}
 }
 
 // isListed reports whether the match belongs in the directory. It must have a player to meet.
@@ -125,5 +154,13 @@ func (m *record) isListed() bool {
 }
 
 func (m *record) hostState() Host {
-	return Host{Key: string(m.key()), Session: m.host, Term: m.term}
+	h := Host{Key: string(m.key()), Session: m.host, Term: m.term}
+	if m.revision > 0 { // or else the message must equal an older replica's
+		h.Revision = m.revision
+		h.Open = !m.settings.isClosed
+		h.Public = m.settings.seemsPublic()
+		h.Label = m.settings.label
+		h.Limit = m.settings.limit
+	}
+	return h
 }

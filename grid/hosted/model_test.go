@@ -24,6 +24,8 @@ const (
 	secondWait  = 10 * time.Second // for the host, after all players were away
 )
 
+var labels = []string{"", "cave", "lake"}
+
 // actor is a session.
 type actor struct {
 	*grid.Caller
@@ -47,7 +49,14 @@ type naive struct {
 	term     uint64
 	snapshot string
 	hasEnded bool
+	isClosed bool
+	revision uint64
+	capacity int // the limit, or more while players remain from before it was lowered
 }
+
+func (m *naive) isOpen() bool { return !m.isClosed && len(m.members) < m.Limit }
+
+func (m *naive) trimCapacity() { m.capacity = max(m.Limit, min(m.capacity, len(m.members))) }
 
 func (m *naive) find(a *actor) *member {
 	for _, x := range m.members {
@@ -101,6 +110,7 @@ func (o *model) end(m *naive) {
 // settle applies the rules for a missing host.
 func (o *model) settle(m *naive) {
 	m.members = m.selected(func(x *member) bool { return x.hasEntered || o.now-x.since < reservation })
+	m.trimCapacity()
 	hasLeft := !slices.Contains(m.members, m.host)
 	isOverdue := !hasLeft && m.host.isOverdue(o.now) && len(m.selected((*member).isPresent)) > 0
 	heirs := m.selected(func(x *member) bool { return m.Handover && x.isApproved && x != m.host })
@@ -146,7 +156,8 @@ func (o *model) create(a *actor) {
 	}
 	o.want(err, nil)
 	host := &member{actor: a, since: o.now, isApproved: true}
-	m := &naive{CreateRequest: r, id: created.ID, members: []*member{host}, host: host, term: 1}
+	m := &naive{CreateRequest: r, id: created.ID, members: []*member{host}, host: host, term: 1,
+		revision: 1, capacity: r.Limit}
 	// The oldest of the ended matches are no longer checked.
 	o.matches = slices.DeleteFunc(o.matches, func(m *naive) bool { return m.hasEnded && o.random.IntN(2) == 0 })
 	o.matches = append(o.matches, m)
@@ -159,14 +170,21 @@ func (o *model) create(a *actor) {
 func (o *model) expectSeat(m *naive, a *actor) error {
 	absent := m.selected(func(x *member) bool { return x.User == a.User && x.isAbsent() })
 	coming := m.selected(func(x *member) bool { return x.User == a.User && !x.hasEntered })
+	isNew := len(absent) <= len(coming)
 	switch {
 	case m.hasEnded:
 		return lobby.ErrUnknownCode
 	case m.find(a) != nil:
-	case len(m.members) >= m.Limit && len(absent) <= len(coming):
+	case m.isClosed && isNew:
+		o.seen["closed"]++
+		return hosted.ErrClosed
+	case len(m.members) >= m.Limit && isNew:
 		o.seen["full"]++
 		return lobby.ErrFull
 	default:
+		if m.isClosed {
+			o.seen["returned to a closed match"]++
+		}
 		approved := m.selected(func(x *member) bool { return x.User == a.User && x.isApproved })
 		m.members = append(m.members, &member{actor: a, since: o.now, isApproved: len(approved) > 0})
 	}
@@ -207,10 +225,10 @@ func (o *model) arrive(m *naive, a *actor) {
 	own := m.find(a)
 	switch {
 	case m.hasEnded:
-	case own == nil && len(m.members) < m.Limit:
+	case own == nil && m.isOpen():
 		m.noteComing(o.now)
 		m.members = append(m.members, &member{actor: a, hasEntered: true})
-	case own != nil && len(m.selected((*member).isInside)) < m.Limit:
+	case own != nil && len(m.selected((*member).isInside)) < m.capacity:
 		m.noteComing(o.now)
 		own.hasEntered = true
 	default:
@@ -284,6 +302,49 @@ func (o *model) store(m *naive, a *actor) {
 	}
 }
 
+// sometimes returns a value for one in three settings.
+func sometimes[T any](o *model, value T) *T {
+	if o.random.IntN(3) > 0 {
+		return nil
+	}
+	return &value
+}
+
+// update mostly comes from the host, but may name an earlier term.
+func (o *model) update(m *naive, a *actor) {
+	if m.host != nil && o.random.IntN(4) > 0 {
+		a = m.host.actor
+	}
+	r := hosted.UpdateRequest{ID: m.id, Term: m.term - uint64(o.random.IntN(5)/4),
+		Open: sometimes(o, o.random.IntN(2) == 0), Public: sometimes(o, o.random.IntN(2) == 0),
+		Label: sometimes(o, labels[o.random.IntN(len(labels))]), Limit: sometimes(o, 1+o.random.IntN(4))}
+	_, err := do(o.world, a.Caller, hosted.Update, &r)
+	want := o.expectHost(m, a)
+	if want == nil && r.Term != m.term {
+		want = hosted.ErrNotHost
+	}
+	o.want(err, want)
+	if want != nil {
+		return
+	}
+	before := m.settings()
+	m.isClosed = !*cmp.Or(r.Open, &before.Open)
+	m.Public = *cmp.Or(r.Public, &before.Public)
+	m.Label = *cmp.Or(r.Label, &before.Label)
+	m.Limit = *cmp.Or(r.Limit, &before.Limit)
+	if m.settings() != before {
+		m.revision++
+	}
+	if len(m.selected((*member).isInside)) > m.Limit {
+		o.seen["more players than the limit"]++
+	}
+}
+
+// settings returns the part of a Host that an update changes.
+func (m *naive) settings() hosted.Host {
+	return hosted.Host{Revision: m.revision, Open: !m.isClosed, Public: m.Public, Label: m.Label, Limit: m.Limit}
+}
+
 func (o *model) remove(m *naive, a *actor) {
 	target := o.actors[o.random.IntN(len(o.actors))]
 	_, err := do(o.world, a.Caller, hosted.Remove, &hosted.RemoveRequest{ID: m.id, Session: target.Session})
@@ -304,7 +365,9 @@ func (o *model) close(m *naive, a *actor) {
 func (o *model) act() {
 	a := o.actors[o.random.IntN(len(o.actors))]
 	m := o.matches[o.random.IntN(len(o.matches))]
-	switch dice := o.random.IntN(30); {
+	switch dice := o.random.IntN(34); {
+	case dice >= 30:
+		o.update(m, a)
 	case dice < 8:
 		o.pass(step * time.Duration(1+o.random.IntN(3)))
 	case dice < 11:
@@ -352,8 +415,8 @@ func (o *model) check(m *naive) {
 	}
 	slices.Sort(want)
 	got := o.members(m.id)
-	if !slices.Equal(got, want) || len(got) > m.Limit {
-		o.t.Fatalf("the members are %v, want %v, with a limit of %d", got, want, m.Limit)
+	if !slices.Equal(got, want) || len(got) > m.capacity {
+		o.t.Fatalf("the members are %v, want %v, with room for %d", got, want, m.capacity)
 	}
 	switch {
 	case m.hasEnded:
@@ -363,6 +426,9 @@ func (o *model) check(m *naive) {
 		o.wantHost(m.id, &grid.Caller{}, m.term)
 	default:
 		o.wantHost(m.id, m.host.Caller, m.term)
+	}
+	if !m.hasEnded {
+		o.wantSettings(m.id, m.settings())
 	}
 	for _, a := range o.actors {
 		loaded, err := do(o.world, a.Caller, hosted.Load, &hosted.Request{ID: m.id})
@@ -375,16 +441,21 @@ func (o *model) check(m *naive) {
 
 func (o *model) checkList() {
 	onlyOpen := o.random.IntN(2) == 0
+	label := labels[o.random.IntN(len(labels))]
 	var want []hosted.Listing
 	for _, m := range o.matches {
-		isWanted := !onlyOpen || len(m.members) < m.Limit
+		isWanted := (!onlyOpen || m.isOpen()) && (label == "" || label == m.Label)
 		if m.Public && isWanted && len(m.selected((*member).isPresent)) > 0 {
-			want = append(want,
-				hosted.Listing{ID: m.id, Code: m.Code, Players: min(len(m.members), m.Limit), Limit: m.Limit})
+			want = append(want, hosted.Listing{ID: m.id, Code: m.Code, Label: m.Label,
+				Players: min(len(m.members), m.capacity), Limit: m.Limit, Closed: m.isClosed})
 		}
 	}
 	slices.SortFunc(want, func(a, b hosted.Listing) int { return cmp.Compare(a.ID.String(), b.ID.String()) })
-	if got := o.listed(hosted.ListRequest{Open: onlyOpen}); !slices.Equal(got, want) {
+	search := hosted.ListRequest{Open: onlyOpen}
+	if label != "" {
+		search.Query = "+label:" + label
+	}
+	if got := o.listed(search); !slices.Equal(got, want) {
 		o.t.Fatalf("the list is %v, want %v", got, want)
 	}
 }
@@ -421,7 +492,7 @@ func TestModel(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { runModel(t, seed, seen) })
 	}
 	t.Log(seen)
-	const cases = 9
+	const cases = 12
 	if len(seen) != cases {
 		t.Errorf("the runs have reached %d of %d cases", len(seen), cases)
 	}

@@ -28,7 +28,10 @@ func (s *Matches) reserve(t *grid.Turn, r reserveCommand) error {
 		return lobby.ErrUnknownCode
 	case m.seatOf(r.session) != nil:
 		return nil
-	case len(m.seats) >= m.settings.limit && !m.hasSeatToReplace(r.user):
+	case m.hasSeatToReplace(r.user): // a returning player is not a new one
+	case m.settings.isClosed:
+		return ErrClosed
+	case len(m.seats) >= m.settings.limit:
 		return lobby.ErrFull
 	}
 	m = m.clone()
@@ -66,7 +69,7 @@ func (m *record) hasSeatToReplace(user grid.ID) bool {
 	return absent > coming
 }
 
-// Seat implements grid.HostedMatches. It enforces the limit once more, because a reservation can
+// Seat implements grid.HostedMatches. It checks the settings once more, because a reservation can
 // expire, and a backend adds sessions without one.
 func (s *Matches) Seat(t *grid.Turn, key []byte, user grid.ID, at grid.Address, isAway bool) bool {
 	m := s.get(key)
@@ -106,9 +109,9 @@ func (s *Matches) Seat(t *grid.Turn, key []byte, user grid.ID, at grid.Address, 
 func (m *record) admits(id grid.SessionID) bool {
 	own := m.seatOf(id)
 	if own == nil {
-		return len(m.seats) < m.settings.limit
+		return m.listing().isOpen()
 	}
-	return own.isOnStream() || m.countSeats(seat.isOnStream) < m.settings.limit
+	return own.isOnStream() || m.countSeats(seat.isOnStream) < m.capacity()
 }
 
 // markAway starts the wait for a session, unless it has started.

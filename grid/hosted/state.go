@@ -44,6 +44,7 @@ var commands = grid.Handlers[*Matches]{
 	KindApprove: grid.Action((*Matches).approve),
 	KindRemove:  grid.Action((*Matches).remove),
 	KindClose:   grid.Action((*Matches).close),
+	KindUpdate:  grid.Command((*Matches).changeSettings),
 }
 
 var queries = grid.Handlers[*Matches]{

@@ -6,6 +6,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/gridtest"
+	"github.com/thronggrid/throng/grid/directory"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -43,7 +44,7 @@ func sample() *Matches {
 
 func TestEveryMemberIsToldOfAHandover(t *testing.T) {
 	s := sample()
-	want := Host{string(sampleKey), 2, 2}
+	want := Host{Key: string(sampleKey), Session: 2, Term: 2}
 	check := func(turn *grid.Turn, to grid.SessionID) {
 		t.Helper()
 		pushes := turn.Effects.Pushes
@@ -82,6 +83,52 @@ func TestRewindShortensTimers(t *testing.T) {
 	}
 }
 
+// An older replica would drop the fields, and its state would differ.
+func TestStartIgnoresNewFieldsBelowTheirLevel(t *testing.T) {
+	plain, shadowed := New(), New()
+	cmd := sampleStart()
+	cmd.settings.setPublic(false, false)
+	_, _ = plain.start(turnAt(1), cmd)
+	cmd.settings.setPublic(true, true)
+	_, _ = shadowed.start(turnAt(1), cmd)
+	if !slices.Equal(gridtest.Encode(plain), gridtest.Encode(shadowed)) || plain.get(sampleKey).revision != 0 {
+		t.Fatalf("the match is %+v", shadowed.get(sampleKey))
+	}
+}
+
+func TestEveryMemberIsToldOfNewSettings(t *testing.T) {
+	s := sample()
+	cmd := updateCommand{key: sampleKey, by: 1, request: UpdateRequest{Term: 1, Open: new(false)}}
+	want := Host{Key: string(sampleKey), Session: 1, Term: 1, Revision: 1, Public: true, Label: "größe", Limit: 4}
+	for _, pushes := range []int{1, 0} { // the repetition changes nothing
+		turn := turnAt(2)
+		got, err := s.changeSettings(turn, cmd)
+		if got != want || err != nil || len(turn.Effects.Pushes) != pushes {
+			t.Fatalf("got %+v and the pushes %v: %v", got, turn.Effects.Pushes, err)
+		}
+	}
+}
+
+func TestListDropsEntriesThatLagBehind(t *testing.T) {
+	entry := directory.Entry{Open: true, Label: "größe"}
+	search := ListRequest{Query: "größe", Open: true}
+	for want, changes := range map[bool][]UpdateRequest{
+		true:  {{}},
+		false: {{Open: new(false)}, {Public: new(false)}, {Label: new("other")}, {Limit: new(4)}},
+	} {
+		for _, change := range changes {
+			s := sample()
+			for _, r := range []UpdateRequest{{Limit: new(5)}, change} {
+				_, _ = s.changeSettings(turnAt(2), updateCommand{key: sampleKey, isBackend: true, request: r})
+			}
+			v, err := s.inspect(inspectQuery{key: sampleKey})
+			if err != nil || search.stillSelects(&entry, &v) != want {
+				t.Errorf("%+v is selected: %t (%v)", v, !want, err)
+			}
+		}
+	}
+}
+
 // use checks that a state's timers end, and that it survives a snapshot.
 func use(t *testing.T, s *Matches) {
 	const end = 1 << 61
@@ -103,6 +150,8 @@ func FuzzDecode(f *testing.F) { gridtest.FuzzDecode(f, Decode, use, New(), sampl
 func FuzzApply(f *testing.F) {
 	f.Add(uint16(kindStart), appendStartCommand(nil, sampleStart()))
 	f.Add(uint16(kindReserve), appendReserveCommand(nil, reserveCommand{sampleKey, grid.ID{3}, 5}))
+	f.Add(uint16(KindUpdate), appendUpdateCommand(nil, updateCommand{key: sampleKey, by: 1,
+		request: UpdateRequest{Term: 1, Open: new(false), Label: new("a"), Limit: new(1)}}))
 	f.Add(uint16(kindInspect), appendInspectQuery(nil, inspectQuery{code: "A"}))
 	for _, kind := range []grid.Kind{KindGet, KindStore, KindLoad, KindApprove, KindRemove, KindClose} {
 		f.Add(uint16(kind), appendCommand(nil, command{key: sampleKey, by: 1, target: 2, term: 1}))
@@ -127,11 +176,12 @@ func FuzzApply(f *testing.F) {
 func FuzzMessages(f *testing.F) {
 	for _, r := range []grid.Request{
 		&CreateRequest{Limit: 2, Code: "A", WaitMs: 5}, &ListRequest{Query: "*"}, &StoreRequest{Data: []byte{1}},
+		&UpdateRequest{Open: new(true), Limit: new(2)},
 	} {
 		f.Add(r.Append(pack.AppendArray(nil, r.Fields())))
 	}
 	f.Add(appendPage(nil, Page{Matches: []Listing{{Code: "A"}}}))
-	f.Add(appendHost(nil, Host{string(sampleKey), 1, 1}))
+	f.Add(appendHost(nil, Host{Key: string(sampleKey), Session: 1, Term: 1, Revision: 1, Label: "a", Limit: 2}))
 	f.Fuzz(func(t *testing.T, body []byte) {
 		fields := func() (*pack.Cursor, int) {
 			in := new(pack.NewCursor(body))
@@ -147,6 +197,7 @@ func FuzzMessages(f *testing.F) {
 		_ = new(StoreRequest).read(fields())
 		_ = new(ApproveRequest).read(fields())
 		_ = new(RemoveRequest).read(fields())
+		_ = new(UpdateRequest).read(fields())
 		_, _ = decodePage(new(pack.NewCursor(body)))
 		_, _ = decodeView(new(pack.NewCursor(body)))
 		_, _ = decodeSnapshot(new(pack.NewCursor(body)))

@@ -122,6 +122,18 @@ func (w *world) wantHost(id grid.ID, c *grid.Caller, term uint64) {
 	}
 }
 
+// wantSettings compares the fields of a Host that an update changes.
+func (w *world) wantSettings(id grid.ID, want hosted.Host) {
+	w.t.Helper()
+	got, err := w.hostOf(id)
+	want.Key = got.Key
+	want.Session = got.Session
+	want.Term = got.Term
+	if err != nil || got != want {
+		w.t.Fatalf("the settings are %+v (%v), want %+v", got, err, want)
+	}
+}
+
 func (w *world) members(id grid.ID) (all []grid.SessionID) {
 	page, err := do(w, &backend, presence.List, &presence.ListRequest{Key: match.Key(id), Limit: 100})
 	w.want(err, nil)

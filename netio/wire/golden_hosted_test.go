@@ -43,6 +43,11 @@ func hostedVectors(w *world) goldens {
 		names("seq", "low", "id", "session"), nil)
 	w.ask(all, "hosted_load", "the host loads it", &w.alice,
 		readOf(hosted.KindLoad, grid.Leader, 96, one), names("id"), names("data", "approved"))
+	w.ask(all, "hosted_update", "the host closes the match to new players, and changes its label", &w.alice,
+		writeOf(hosted.KindUpdate, 100, 5, 3, &hosted.UpdateRequest{ID: created.ID, Term: 1, Open: new(false),
+			Label: new(`{"map":"lake"}`)}),
+		names("seq", "low", "id", "term", "open", "public", "label", "limit"),
+		names("stream", "session", "term", "revision", "open", "public", "label", "limit"))
 	w.ask(all, "hosted_remove", "the host removes a guest", &w.alice,
 		writeOf(hosted.KindRemove, 97, 3, 3, &hosted.RemoveRequest{ID: created.ID, Session: w.bob.Session}),
 		names("seq", "low", "id", "session"), nil)

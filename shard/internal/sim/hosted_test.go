@@ -25,6 +25,12 @@ type hostedTerm struct {
 	term uint64
 }
 
+// hostedRevision names one revision of a hosted match's settings.
+type hostedRevision struct {
+	key      string
+	revision uint64
+}
+
 // isModelled reports whether players track their membership of a stream. Parties and hosted matches can remove a
 // session at any time, so they are checked separately.
 func isModelled(key string) bool {
@@ -61,6 +67,34 @@ func (p *player) visitHosted() {
 		_, _ = p.serve(hosted.KindList, &hosted.ListRequest{})
 	}
 	p.useSnapshot(one)
+	p.changeSettings(one)
+}
+
+// changeSettings tries to change the match, whoever the host is. It mostly opens it, so that others can still join.
+func (p *player) changeSettings(one *hosted.Request) {
+	if p.rand.IntN(3) > 0 {
+		return
+	}
+	reply, err := p.ask(grid.Leader, hosted.KindGet, one)
+	if err != nil {
+		return
+	}
+	r := &hosted.UpdateRequest{ID: one.ID, Term: p.w.sawHost(reply).Term, Open: new(p.rand.IntN(8) > 0),
+		Public: new(p.rand.IntN(2) == 0), Label: new(fmt.Sprint(p.rand.IntN(100))), Limit: new(hostedLimit)}
+	if p.rand.IntN(8) == 0 {
+		r.Limit = new(1)
+	}
+	p.sendUnlessRefused(hosted.KindUpdate, r)
+}
+
+// sendUnlessRefused sends a command that the gateway may refuse, for its rate or its feature level.
+func (p *player) sendUnlessRefused(kind grid.Kind, r request) {
+	op := p.ops[kind]
+	key, body, err := op.Accept(&p.caller, new(pack.NewCursor(r.Append(nil))), r.Fields(), nil)
+	if err == nil {
+		p.w.count(op.Name, 1)
+		p.attempt(op.Kind, grid.SlotOf(key), grid.RequestID{}, body)
+	}
 }
 
 // getApproval lets a backend approve the player, who can then become the host.
@@ -89,15 +123,11 @@ func (p *player) useSnapshot(one *hosted.Request) {
 	}
 	claim := grid.AppendSession(grid.AppendStream(pack.AppendArray(nil, 3), h.Key), p.caller.Session)
 	r := &hosted.StoreRequest{ID: one.ID, Term: h.Term, Data: pack.AppendUint(claim, h.Term)}
-	op := p.ops[hosted.KindStore]
-	key, body, err := op.Accept(&p.caller, new(pack.NewCursor(r.Append(nil))), r.Fields(), nil)
-	if err == nil { // the rate limit may refuse it
-		p.w.count(op.Name, 1)
-		p.attempt(op.Kind, grid.SlotOf(key), grid.RequestID{}, body)
-	}
+	p.sendUnlessRefused(hosted.KindStore, r)
 }
 
-// sawHost checks that each term of a match has one host, and returns the decoded message.
+// sawHost checks that each term of a match has one host and each revision one set of settings. It returns the decoded
+// message.
 func (w *world) sawHost(body []byte) hosted.Host {
 	h, err := hosted.DecodeHost(new(pack.NewCursor(body)))
 	w.failIf(err != nil, "decode a host: %v", err)
@@ -106,6 +136,11 @@ func (w *world) sawHost(body []byte) hosted.Host {
 	if !wasSeen && h.Term > 1 {
 		w.count("hosts replaced", 1)
 	}
+	settings := h
+	settings.Session = 0
+	settings.Term = 0
+	earlier, _ = w.hosts.LoadOrStore(hostedRevision{h.Key, h.Revision}, settings)
+	w.failIf(earlier != settings, "one revision has the settings %+v and %+v", earlier, settings)
 	return h
 }
 

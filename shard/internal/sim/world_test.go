@@ -64,7 +64,7 @@ type world struct {
 	conns        uint64
 	parties      [parties]grid.ID
 	partiesDrawn uint64
-	hosts        sync.Map // the host of each hostedTerm
+	hosts        sync.Map // the host of each hostedTerm, and the settings of each hostedRevision
 	history      []porcupine.Operation
 	written      written
 	stats        stats

@@ -337,6 +337,7 @@ groups:
       - {limit: grid/hosted.WaitMax, bounds: "its wait for an absent host", hit: INVALID_ARGUMENT}
       - {limit: grid/hosted.SnapshotBytesMax, bounds: "the snapshot that its host stores", hit: INVALID_ARGUMENT}
       - {limit: grid/hosted.StoreBurstMax, bounds: "snapshots that a player stores at once, and then two a second", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/hosted.UpdateBurstMax, bounds: "changes of its settings that a player makes at once, and then two a second", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/session.HostedMatchesMax, bounds: "hosted matches that one user is in", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/lobby.GuessBurstMax, bounds: "unused codes that a player tries at once on one node, also with play, and then one every two seconds", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/hosted.MatchesPerSlotMax, bounds: "hosted matches per slot", hit: RESOURCE_EXHAUSTED}

@@ -50,6 +50,11 @@ func hostedMatches() []rule {
 	}, {
 		what: "load that snapshot", may: own, idle: true, ask: loadSnapshot(),
 	}, {
+		what: "change the settings of that match", may: own | backend,
+		ask: ask(hosted.Update, func(s *fixture) *hosted.UpdateRequest {
+			return &hosted.UpdateRequest{ID: s.hosted, Term: 1, Limit: new(7)}
+		}),
+	}, {
 		what: "approve a guest as a later host", may: own | backend,
 		ask: ask(hosted.Approve, func(s *fixture) *hosted.ApproveRequest {
 			return &hosted.ApproveRequest{ID: s.hosted, Session: s.eveSession}
