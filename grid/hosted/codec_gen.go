@@ -70,13 +70,26 @@ func readCreate(in *pack.Cursor, n int) (r *CreateRequest, err error) {
 func appendStartCommand(b []byte, r startCommand) []byte {
 	b = pack.AppendArray(b, 4)
 	b = pack.AppendBytes(b, r.id[:])
-	b = pack.AppendArray(b, 6)
+	n := 6
+	if r.settings.isClosed {
+		n = 7
+	}
+	if r.settings.isShadowed {
+		n = 8
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendString(b, r.settings.code)
 	b = pack.AppendString(b, r.settings.label)
 	b = pack.AppendUint(b, uint64(r.settings.limit))
 	b = pack.AppendInt(b, r.settings.wait)
 	b = pack.AppendBool(b, r.settings.public)
 	b = pack.AppendBool(b, r.settings.handover)
+	if n > 6 {
+		b = pack.AppendBool(b, r.settings.isClosed)
+	}
+	if n > 7 {
+		b = pack.AppendBool(b, r.settings.isShadowed)
+	}
 	b = pack.AppendBytes(b, r.user[:])
 	b = grid.AppendSession(b, r.session)
 	return b
@@ -95,6 +108,14 @@ func decodeStartCommand(in *pack.Cursor) (r startCommand, err error) {
 	r.settings.wait = in.Int()
 	r.settings.public = in.Bool()
 	r.settings.handover = in.Bool()
+	if more2 >= 1 {
+		more2 -= 1
+		r.settings.isClosed = in.Bool()
+		if more2 >= 1 {
+			more2 -= 1
+			r.settings.isShadowed = in.Bool()
+		}
+	}
 	if err = in.End(more2); err != nil {
 		return r, err
 	}
@@ -121,12 +142,19 @@ func (startCommand) Codec() pack.Codec[startCommand] {
 
 // appendListing appends r to b as a msgpack array.
 func appendListing(b []byte, r Listing) []byte {
-	b = pack.AppendArray(b, 5)
+	n := 5
+	if r.Closed {
+		n = 6
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.ID[:])
 	b = pack.AppendString(b, r.Code)
 	b = pack.AppendString(b, r.Label)
 	b = pack.AppendUint(b, uint64(r.Players))
 	b = pack.AppendUint(b, uint64(r.Limit))
+	if n > 5 {
+		b = pack.AppendBool(b, r.Closed)
+	}
 	return b
 }
 
@@ -140,6 +168,10 @@ func decodeListing(in *pack.Cursor) (r Listing, err error) {
 	r.Label = string(in.String())
 	r.Players = int(min(in.Uint(), uint64(math.MaxInt32)))
 	r.Limit = int(min(in.Uint(), uint64(math.MaxInt32)))
+	if more >= 1 {
+		more -= 1
+		r.Closed = in.Bool()
+	}
 	err = in.End(more)
 	return r, err
 }
@@ -278,7 +310,11 @@ func (inspectQuery) Codec() pack.Codec[inspectQuery] {
 
 // appendView appends r to b as a msgpack array.
 func appendView(b []byte, r view) []byte {
-	b = pack.AppendArray(b, 3)
+	n := 3
+	if r.isUnlisted {
+		n = 4
+	}
+	b = pack.AppendArray(b, n)
 	b = appendListing(b, r.listing)
 	if r.host != 0 {
 		b = grid.AppendSession(b, r.host)
@@ -294,6 +330,9 @@ func appendView(b []byte, r view) []byte {
 		b = pack.AppendUint(b, uint64(r.seats[i].state))
 		b = pack.AppendInt(b, r.seats[i].until)
 		b = pack.AppendBool(b, r.seats[i].isApproved)
+	}
+	if n > 3 {
+		b = pack.AppendBool(b, r.isUnlisted)
 	}
 	return b
 }
@@ -330,6 +369,10 @@ func decodeView(in *pack.Cursor) (r view, err error) {
 		list = append(list, e)
 	}
 	r.seats = list
+	if more >= 1 {
+		more -= 1
+		r.isUnlisted = in.Bool()
+	}
 	err = in.End(more)
 	return r, err
 }
@@ -380,7 +423,11 @@ func (Request) Codec() pack.Codec[Request] {
 
 // appendHost appends r to b as a msgpack array.
 func appendHost(b []byte, r Host) []byte {
-	b = pack.AppendArray(b, 3)
+	n := 3
+	if r.Revision != 0 {
+		n = 8
+	}
+	b = pack.AppendArray(b, n)
 	b = grid.AppendStream(b, r.Key)
 	if r.Session != 0 {
 		b = grid.AppendSession(b, r.Session)
@@ -388,6 +435,13 @@ func appendHost(b []byte, r Host) []byte {
 		b = pack.AppendNil(b)
 	}
 	b = pack.AppendUint(b, r.Term)
+	if n > 3 {
+		b = pack.AppendUint(b, r.Revision)
+		b = pack.AppendBool(b, r.Open)
+		b = pack.AppendBool(b, r.Public)
+		b = pack.AppendString(b, r.Label)
+		b = pack.AppendUint(b, uint64(r.Limit))
+	}
 	return b
 }
 
@@ -403,6 +457,14 @@ func DecodeHost(in *pack.Cursor) (r Host, err error) {
 		}
 	}
 	r.Term = in.Uint()
+	if more >= 5 {
+		more -= 5
+		r.Revision = in.Uint()
+		r.Open = in.Bool()
+		r.Public = in.Bool()
+		r.Label = string(in.String())
+		r.Limit = int(min(in.Uint(), uint64(math.MaxInt32)))
+	}
 	err = in.End(more)
 	return r, err
 }
@@ -623,15 +685,35 @@ func (command) Codec() pack.Codec[command] {
 
 // append appends r to b as a msgpack array.
 func (r *record) append(b []byte) []byte {
-	b = pack.AppendArray(b, 6)
+	n := 6
+	if r.revision != 0 {
+		n = 7
+	}
+	if r.keptSeats != 0 {
+		n = 8
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.id[:])
-	b = pack.AppendArray(b, 6)
+	n2 := 6
+	if r.settings.isClosed {
+		n2 = 7
+	}
+	if r.settings.isShadowed {
+		n2 = 8
+	}
+	b = pack.AppendArray(b, n2)
 	b = pack.AppendString(b, r.settings.code)
 	b = pack.AppendString(b, r.settings.label)
 	b = pack.AppendUint(b, uint64(r.settings.limit))
 	b = pack.AppendInt(b, r.settings.wait)
 	b = pack.AppendBool(b, r.settings.public)
 	b = pack.AppendBool(b, r.settings.handover)
+	if n2 > 6 {
+		b = pack.AppendBool(b, r.settings.isClosed)
+	}
+	if n2 > 7 {
+		b = pack.AppendBool(b, r.settings.isShadowed)
+	}
 	if r.host != 0 {
 		b = grid.AppendSession(b, r.host)
 	} else {
@@ -649,6 +731,12 @@ func (r *record) append(b []byte) []byte {
 		b = pack.AppendBool(b, r.seats[i].isApproved)
 	}
 	b = pack.AppendBytes(b, r.snapshot)
+	if n > 6 {
+		b = pack.AppendUint(b, r.revision)
+	}
+	if n > 7 {
+		b = pack.AppendUint(b, uint64(r.keptSeats))
+	}
 	return b
 }
 
@@ -666,6 +754,14 @@ func (r *record) decode(in *pack.Cursor) (err error) {
 	r.settings.wait = in.Int()
 	r.settings.public = in.Bool()
 	r.settings.handover = in.Bool()
+	if more2 >= 1 {
+		more2 -= 1
+		r.settings.isClosed = in.Bool()
+		if more2 >= 1 {
+			more2 -= 1
+			r.settings.isShadowed = in.Bool()
+		}
+	}
 	if err = in.End(more2); err != nil {
 		return err
 	}
@@ -697,6 +793,14 @@ func (r *record) decode(in *pack.Cursor) (err error) {
 	}
 	r.seats = list
 	r.snapshot = bytes.Clone(in.Bytes())
+	if more >= 1 {
+		more -= 1
+		r.revision = in.Uint()
+		if more >= 1 {
+			more -= 1
+			r.keptSeats = int(min(in.Uint(), uint64(math.MaxInt32)))
+		}
+	}
 	if err = in.End(more); err != nil {
 		return err
 	}
@@ -734,6 +838,170 @@ func (reserveCommand) Codec() pack.Codec[reserveCommand] {
 		Parse: func(b []byte) (r reserveCommand, err error) {
 			in := pack.NewCursor(b)
 			return decodeReserveCommand(&in)
+		},
+	}
+}
+
+// Fields returns the number of fields that Append appends.
+func (r *UpdateRequest) Fields() int {
+	return 6
+}
+
+// Append appends the fields of the request to b, without an array header.
+func (r *UpdateRequest) Append(b []byte) []byte {
+	b = pack.AppendBytes(b, r.ID[:])
+	b = pack.AppendUint(b, r.Term)
+	if r.Open != nil {
+		b = pack.AppendBool(b, (*r.Open))
+	} else {
+		b = pack.AppendNil(b)
+	}
+	if r.Public != nil {
+		b = pack.AppendBool(b, (*r.Public))
+	} else {
+		b = pack.AppendNil(b)
+	}
+	if r.Label != nil {
+		b = pack.AppendString(b, (*r.Label))
+	} else {
+		b = pack.AppendNil(b)
+	}
+	if r.Limit != nil {
+		b = pack.AppendInt(b, int64((*r.Limit)))
+	} else {
+		b = pack.AppendNil(b)
+	}
+	return b
+}
+
+// read decodes a request of n fields whose array header has already been read.
+func (r *UpdateRequest) read(in *pack.Cursor, n int) (err error) {
+	*r = UpdateRequest{}
+	if err = grid.CheckFields(n, 6); err != nil {
+		return err
+	}
+	if r.ID, err = grid.ReadID(in); err != nil {
+		return err
+	}
+	r.Term = in.Uint()
+	if !in.Nil() {
+		r.Open = new(bool)
+		(*r.Open) = in.Bool()
+	}
+	if !in.Nil() {
+		r.Public = new(bool)
+		(*r.Public) = in.Bool()
+	}
+	if !in.Nil() {
+		r.Label = new(string)
+		(*r.Label) = string(in.String())
+	}
+	if !in.Nil() {
+		r.Limit = new(int)
+		(*r.Limit) = int(in.Int())
+	}
+	if err = in.Err(); err != nil {
+		return err
+	}
+	return r.validate()
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (UpdateRequest) Codec() pack.Codec[UpdateRequest] {
+	return pack.Codec[UpdateRequest]{
+		Read: func(in *pack.Cursor, n int) (r UpdateRequest, err error) {
+			err = r.read(in, n)
+			return r, err
+		},
+	}
+}
+
+// appendUpdateCommand appends r to b as a msgpack array.
+func appendUpdateCommand(b []byte, r updateCommand) []byte {
+	b = pack.AppendArray(b, 5)
+	b = pack.AppendBytes(b, r.key)
+	if r.by != 0 {
+		b = grid.AppendSession(b, r.by)
+	} else {
+		b = pack.AppendNil(b)
+	}
+	b = pack.AppendBool(b, r.isBackend)
+	b = pack.AppendBool(b, r.isShadowed)
+	b = pack.AppendArray(b, 6)
+	b = pack.AppendBytes(b, r.request.ID[:])
+	b = pack.AppendUint(b, r.request.Term)
+	if r.request.Open != nil {
+		b = pack.AppendBool(b, (*r.request.Open))
+	} else {
+		b = pack.AppendNil(b)
+	}
+	if r.request.Public != nil {
+		b = pack.AppendBool(b, (*r.request.Public))
+	} else {
+		b = pack.AppendNil(b)
+	}
+	if r.request.Label != nil {
+		b = pack.AppendString(b, (*r.request.Label))
+	} else {
+		b = pack.AppendNil(b)
+	}
+	if r.request.Limit != nil {
+		b = pack.AppendInt(b, int64((*r.request.Limit)))
+	} else {
+		b = pack.AppendNil(b)
+	}
+	return b
+}
+
+// decodeUpdateCommand decodes one updateCommand, skipping any fields that a later version added.
+func decodeUpdateCommand(in *pack.Cursor) (r updateCommand, err error) {
+	more := in.Fields(5)
+	r.key = bytes.Clone(in.Bytes())
+	if !in.Nil() {
+		if r.by, err = grid.ReadSession(in); err != nil {
+			return r, err
+		}
+	}
+	r.isBackend = in.Bool()
+	r.isShadowed = in.Bool()
+	more2 := in.Fields(6)
+	if r.request.ID, err = grid.ReadID(in); err != nil {
+		return r, err
+	}
+	r.request.Term = in.Uint()
+	if !in.Nil() {
+		r.request.Open = new(bool)
+		(*r.request.Open) = in.Bool()
+	}
+	if !in.Nil() {
+		r.request.Public = new(bool)
+		(*r.request.Public) = in.Bool()
+	}
+	if !in.Nil() {
+		r.request.Label = new(string)
+		(*r.request.Label) = string(in.String())
+	}
+	if !in.Nil() {
+		r.request.Limit = new(int)
+		(*r.request.Limit) = int(in.Int())
+	}
+	if err = in.End(more2); err != nil {
+		return r, err
+	}
+	if err = r.request.validate(); err != nil {
+		return r, err
+	}
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (updateCommand) Codec() pack.Codec[updateCommand] {
+	return pack.Codec[updateCommand]{
+		Append: appendUpdateCommand,
+		Parse: func(b []byte) (r updateCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeUpdateCommand(&in)
 		},
 	}
 }

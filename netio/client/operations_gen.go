@@ -178,3 +178,9 @@ func (c *Client) HostedClose(ctx context.Context, r hosted.Request) error {
 func (c *Client) HostedApprove(ctx context.Context, r hosted.ApproveRequest) error {
 	return exec(ctx, c, &hosted.Approve, &r)
 }
+
+// HostedUpdate changes the settings of a hosted match. Omitted settings stay as they are. Only the
+// host or a backend may send it.
+func (c *Client) HostedUpdate(ctx context.Context, r hosted.UpdateRequest) (hosted.Host, error) {
+	return do(ctx, c, &hosted.Update, &r)
+}

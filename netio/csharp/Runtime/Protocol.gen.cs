@@ -1051,8 +1051,9 @@ namespace Throng
         }
     }
 
-/// <summary>Says who hosts a match. It is pushed when it changes, and to a session that enters or
-    /// returns. Keep the one with the highest term.</summary>
+/// <summary>Says who hosts a match, and with which settings. It is pushed when it changes, and to a
+    /// session that enters or returns. Keep the host with the highest term, and the settings with
+    /// the highest revision.</summary>
     public sealed partial class HostedHost
     {
         public StreamId Stream { get; internal set; } = default;
@@ -1060,6 +1061,14 @@ namespace Throng
         public ulong? Session { get; internal set; } = null;
 /// <summary>1 for the creator, and higher after each change of the host.</summary>
         public long Term { get; internal set; } = 0;
+/// <summary>Higher after each change of the settings; 0 if the following fields are
+        /// missing.</summary>
+        public long Revision { get; internal set; } = 0;
+/// <summary>New players may join.</summary>
+        public bool Open { get; internal set; } = false;
+        public bool Public { get; internal set; } = false;
+        public string Label { get; internal set; } = "";
+        public long Limit { get; internal set; } = 0;
 
         internal static HostedHost Decode(Reader r)
         {
@@ -1068,7 +1077,12 @@ namespace Throng
             v.Stream = r.Stream();
             if (!r.Nil()) v.Session = r.Session();
             v.Term = r.Number();
-            r.Skip(n - 3);
+            if (n > 3) v.Revision = r.Number();
+            if (n > 4) v.Open = r.Bool();
+            if (n > 5) v.Public = r.Bool();
+            if (n > 6) v.Label = r.String();
+            if (n > 7) v.Limit = r.Number();
+            r.Skip(n - 8);
             return v;
         }
     }
@@ -1083,6 +1097,8 @@ namespace Throng
 /// <summary>The seats that are taken, also by absent players.</summary>
         public long Players { get; internal set; } = 0;
         public long Limit { get; internal set; } = 0;
+/// <summary>The host lets no new players in.</summary>
+        public bool Closed { get; internal set; } = false;
 
         internal static HostedListing Decode(Reader r)
         {
@@ -1093,7 +1109,8 @@ namespace Throng
             v.Label = r.String();
             v.Players = r.Number();
             v.Limit = r.Number();
-            r.Skip(n - 5);
+            if (n > 5) v.Closed = r.Bool();
+            r.Skip(n - 6);
             return v;
         }
     }
@@ -4167,7 +4184,7 @@ namespace Throng
 
 /// <summary>Asks for a page of the public hosted matches.</summary>
 /// <param name="query">A filter on the labels, such as +label.map:cave.</param>
-/// <param name="open">Only matches with a free seat.</param>
+/// <param name="open">Only matches that have a free seat and are not closed.</param>
 /// <param name="limit">The page size; the default and maximum is 100.</param>
 /// <param name="cursor"><c>Next</c> from the previous page, or null.</param>
         public Task<HostedPage> ListAsync(string? query = null, bool? open = null, long? limit = null, byte[]? cursor = null, CancellationToken cancel = default) =>
@@ -4240,6 +4257,26 @@ namespace Throng
                 w.Field("id").Id(id);
                 w.Field("session").Session(session);
             }, static _ => true, "hosted", cancel);
+
+/// <summary>Changes the settings of a hosted match. Omitted settings stay as they are. Only the
+        /// host or a backend may send it.</summary>
+/// <param name="term">The term in which the caller is the host; a backend needs none.</param>
+/// <param name="open">New players may join.</param>
+/// <param name="public">The match is listed.</param>
+/// <param name="label">Text or JSON that listings show and search.</param>
+/// <param name="limit">1 to 256 players; a lower limit removes nobody.</param>
+        public Task<HostedHost> UpdateAsync(Guid id, long? term = null, bool? open = null, bool? @public = null, string? label = null, long? limit = null, CancellationToken cancel = default) =>
+            _sender.Send("hosted.update", 0x250A, Mode.Numbered, w =>
+            {
+                var n = 6;
+                w.Array(n);
+                w.Field("id").Id(id);
+                w.Field("term").Number(term ?? 0);
+                _ = open is { } v2 ? w.Field("open").Bool(v2) : w.Nil();
+                _ = @public is { } v3 ? w.Field("public").Bool(v3) : w.Nil();
+                _ = label is { } v4 ? w.Field("label").String(v4) : w.Nil();
+                _ = limit is { } v5 ? w.Field("limit").Number(v5) : w.Nil();
+            }, HostedHost.Decode, "hosted", cancel);
     }
 
     public sealed class RecoveryOperations

@@ -1795,8 +1795,9 @@ function writeHostedFindRequest(w: Writer, v: HostedFindRequest): void {
 }
 
 /**
-* Says who hosts a match. It is pushed when it changes, and to a session that enters or returns.
- * Keep the one with the highest term.
+* Says who hosts a match, and with which settings. It is pushed when it changes, and to a session
+ * that enters or returns. Keep the host with the highest term, and the settings with the highest
+ * revision.
  */
 export interface HostedHost {
   stream: StreamId;
@@ -1804,6 +1805,13 @@ export interface HostedHost {
   session: string | null;
   /** 1 for the creator, and higher after each change of the host. */
   term: number;
+  /** Higher after each change of the settings; 0 if the following fields are missing. */
+  revision: number;
+  /** New players may join. */
+  open: boolean;
+  public: boolean;
+  label: string;
+  limit: number;
 }
 
 function readHostedHost(r: Reader): HostedHost {
@@ -1812,8 +1820,13 @@ function readHostedHost(r: Reader): HostedHost {
     stream: r.stream(),
     session: r.nil() ? null : r.session(),
     term: r.number(),
+    revision: n <= 3 ? 0 : r.number(),
+    open: n <= 4 ? false : r.bool(),
+    public: n <= 5 ? false : r.bool(),
+    label: n <= 6 ? "" : r.string(),
+    limit: n <= 7 ? 0 : r.number(),
   };
-  r.skip(n - 3);
+  r.skip(n - 8);
   return value;
 }
 
@@ -1821,7 +1834,7 @@ function readHostedHost(r: Reader): HostedHost {
 export interface HostedListRequest {
   /** A filter on the labels, such as +label.map:cave. */
   query?: string;
-  /** Only matches with a free seat. */
+  /** Only matches that have a free seat and are not closed. */
   open?: boolean;
   /** The page size; the default and maximum is 100. */
   limit?: number;
@@ -1848,6 +1861,8 @@ export interface HostedListing {
   /** The seats that are taken, also by absent players. */
   players: number;
   limit: number;
+  /** The host lets no new players in. */
+  closed: boolean;
 }
 
 function readHostedListing(r: Reader): HostedListing {
@@ -1858,8 +1873,9 @@ function readHostedListing(r: Reader): HostedListing {
     label: r.string(),
     players: r.number(),
     limit: r.number(),
+    closed: n <= 5 ? false : r.bool(),
   };
-  r.skip(n - 5);
+  r.skip(n - 6);
   return value;
 }
 
@@ -1940,6 +1956,36 @@ function writeHostedStoreRequest(w: Writer, v: HostedStoreRequest): void {
   w.field("id").id(v.id);
   w.field("term").number(v.term);
   w.field("data").bytes(v.data);
+}
+
+/**
+* Changes the settings of a hosted match. Omitted settings stay as they are. Only the host or a
+ * backend may send it.
+ */
+export interface HostedUpdateRequest {
+  id: string;
+  /** The term in which the caller is the host; a backend needs none. */
+  term?: number;
+  /** New players may join. */
+  open?: boolean | null;
+  /** The match is listed. */
+  public?: boolean | null;
+  /** Text or JSON that listings show and search. */
+  label?: string | null;
+  /** 1 to 256 players; a lower limit removes nobody. */
+  limit?: number | null;
+}
+
+function writeHostedUpdateRequest(w: Writer, v: HostedUpdateRequest): void {
+  checkNames(v, "id term open public label limit");
+  const n = 6;
+  w.array(n);
+  w.field("id").id(v.id);
+  w.field("term").number(v.term ?? 0);
+  v.open == null ? w.nil() : w.field("open").bool(v.open);
+  v.public == null ? w.nil() : w.field("public").bool(v.public);
+  v.label == null ? w.nil() : w.field("label").string(v.label);
+  v.limit == null ? w.nil() : w.field("limit").number(v.limit);
 }
 
 /**
@@ -4756,6 +4802,11 @@ export const HOSTED_APPROVE: Operation<HostedApproveRequest, void> = {
 };
 
 /** @internal */
+export const HOSTED_UPDATE: Operation<HostedUpdateRequest, HostedHost> = {
+  name: "hosted.update", kind: 0x250a, mode: "numbered", write: writeHostedUpdateRequest, read: readHostedHost,
+};
+
+/** @internal */
 export const RECOVERY_SEND_RESET: Operation<RecoverySendResetRequest, void> = {
   name: "recovery.send_reset", kind: 0x3601, mode: "once", write: writeRecoverySendResetRequest, read: () => {},
 };
@@ -5227,6 +5278,12 @@ export class Operations {
     /** Lets a guest become a later host. Only the host or a backend may send it. */
     approve: (request: HostedApproveRequest, options?: CallOptions): Promise<void> =>
       this.#send(HOSTED_APPROVE, request, options, "hosted"),
+    /**
+* Changes the settings of a hosted match. Omitted settings stay as they are. Only the host or a
+     * backend may send it.
+     */
+    update: (request: HostedUpdateRequest, options?: CallOptions): Promise<HostedHost> =>
+      this.#send(HOSTED_UPDATE, request, options, "hosted"),
   };
 
   readonly recovery = {

@@ -877,8 +877,9 @@ class GroupStanding:
 		return self
 
 
-## Says who hosts a match. It is pushed when it changes, and to a session that enters or returns.
-## Keep the one with the highest term.
+## Says who hosts a match, and with which settings. It is pushed when it changes, and to a session
+## that enters or returns. Keep the host with the highest term, and the settings with the highest
+## revision.
 class HostedHost:
 	extends ThrongResult
 	var stream: String = ""
@@ -886,6 +887,13 @@ class HostedHost:
 	var session: String = ""
 ## 1 for the creator, and higher after each change of the host.
 	var term: int = 0
+## Higher after each change of the settings; 0 if the following fields are missing.
+	var revision: int = 0
+## New players may join.
+	var open: bool = false
+	var public: bool = false
+	var label: String = ""
+	var limit: int = 0
 
 	func _read(r: Reader) -> HostedHost:
 		var n := r.array(3)
@@ -893,7 +901,17 @@ class HostedHost:
 		if not r.nil():
 			session = r.session()
 		term = r.number()
-		r.skip(n - 3)
+		if n > 3:
+			revision = r.number()
+		if n > 4:
+			open = r.boolean()
+		if n > 5:
+			public = r.boolean()
+		if n > 6:
+			label = r.string()
+		if n > 7:
+			limit = r.number()
+		r.skip(n - 8)
 		return self
 
 
@@ -907,6 +925,8 @@ class HostedListing:
 ## The seats that are taken, also by absent players.
 	var players: int = 0
 	var limit: int = 0
+## The host lets no new players in.
+	var closed: bool = false
 
 	func _read(r: Reader) -> HostedListing:
 		var n := r.array(5)
@@ -915,7 +935,9 @@ class HostedListing:
 		label = r.string()
 		players = r.number()
 		limit = r.number()
-		r.skip(n - 5)
+		if n > 5:
+			closed = r.boolean()
+		r.skip(n - 6)
 		return self
 
 
@@ -5133,7 +5155,7 @@ class HostedOperations:
 	## [br][param query]:
 ## A filter on the labels, such as +label.map:cave.
 	## [br][param open]:
-## Only matches with a free seat.
+## Only matches that have a free seat and are not closed.
 	## [br][param limit]:
 ## The page size; the default and maximum is 100.
 	## [br][param cursor]:
@@ -5259,6 +5281,52 @@ class HostedOperations:
 		w.field("session").session(session)
 		var reply := ThrongResult.new()
 		await _sender.send("hosted.approve", 0x2509, Sender.Mode.NUMBERED, w, reply, "hosted", cancel)
+		return reply
+
+## Changes the settings of a hosted match. Omitted settings stay as they are. Only the host or a
+	## backend may send it.
+	## [br][param term]:
+## The term in which the caller is the host; a backend needs none.
+	## [br][param open]:
+## New players may join. It is null or a bool.
+	## [br][param public]:
+## The match is listed. It is null or a bool.
+	## [br][param label]:
+## Text or JSON that listings show and search. It is null or a String.
+	## [br][param limit]:
+## 1 to 256 players; a lower limit removes nobody. It is null or an int.
+	func update(
+		id: String,
+		term: int = 0,
+		open: Variant = null,
+		public: Variant = null,
+		label: Variant = null,
+		limit: Variant = null,
+		cancel: ThrongCancel = null,
+	) -> HostedHost:
+		var w := Writer.new()
+		var n := 6
+		w.array(n)
+		w.field("id").id(id)
+		w.field("term").number(term)
+		if open != null:
+			w.field("open").boolean(open)
+		else:
+			w.nil()
+		if public != null:
+			w.field("public").boolean(public)
+		else:
+			w.nil()
+		if label != null:
+			w.field("label").string(label)
+		else:
+			w.nil()
+		if limit != null:
+			w.field("limit").number(limit)
+		else:
+			w.nil()
+		var reply := HostedHost.new()
+		await _sender.send("hosted.update", 0x250A, Sender.Mode.NUMBERED, w, reply, "hosted", cancel)
 		return reply
 
 
