@@ -44,14 +44,29 @@ func (l *Loop) Streams(k *Member) (keys [][]byte) {
 
 // Matches counts a connection's real-time matches, and returns the key of one. The key is valid
 // until the next Enter.
+//
+// A relayed and a hosted match count as the hosted one alone. Godot's players meet in a relayed
+// match, and then play in a hosted one without leaving the first.
 func (l *Loop) Matches(k *Member) (key []byte, count int) {
+	var hosted []byte
+	hasRelayed := false
 	for at := k.first; at != 0; at = l.rooms.subscriptions.At(at).next {
 		next := l.rooms.key(l.rooms.subscriptions.At(at).room)
 		isMatch := grid.StreamKind(next[0]) == grid.StreamMatch
-		if isMatch && match.SortOfKey(next) != match.TurnBased {
-			key = next
-			count++
+		if !isMatch || match.SortOfKey(next) == match.TurnBased {
+			continue
 		}
+		key = next
+		count++
+		switch match.SortOfKey(next) {
+		case match.Hosted:
+			hosted = next
+		case match.Relayed:
+			hasRelayed = true
+		}
+	}
+	if count == 2 && hasRelayed && hosted != nil {
+		return hosted, 1
 	}
 	return key, count
 }
