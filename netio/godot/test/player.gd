@@ -16,6 +16,7 @@ var announced := {} # the members according to the signals, so that the suite ch
 var calls := ThrongCancel.new()
 var matches := []
 var followed := "offline"
+var peer_room := "" # the id of the room that carries the packets of the last peer
 var world: World
 var spawner := ThrongSpawner.new()
 
@@ -453,6 +454,7 @@ func do_peer(password = ""):
 	var peer: ThrongPeer = await joined["match"].create_peer()
 	if peer.error:
 		return peer.error
+	peer_room = peer._room.id
 	if world:
 		world.free()
 	world = World.new(peer, emit, password)
@@ -460,9 +462,19 @@ func do_peer(password = ""):
 	return peer.get_unique_id()
 
 
+func do_room():
+	return peer_room
+
+
+# Joins the room of another player's peer, without a peer.
+func do_enter_room(id):
+	joined["peers"] = await client.join_match(id)
+	return joined["peers"].error
+
+
+func do_send_to_room(hex):
+	return joined["peers"].send_data(ThrongMatch._OP_PEER, hex.hex_decode())
+
+
 func do_world(command, argument):
 	return world.call(command, argument.to_int())
-
-
-func do_hosts():
-	return joined["match"].members.filter(func(m): return m.status.begins_with("[host]")).size()

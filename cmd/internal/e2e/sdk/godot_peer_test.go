@@ -226,6 +226,7 @@ func impostors(players []*player) {
 	finish := play([]*player{host, guest}, 1)
 
 	impostor.do("join", "match", match, "")
+	impostor.do("enterRoom", host.do("room"))
 	random := rand.New(rand.NewPCG(1, 2))
 	kinds := []byte{1, 2, 3, 5, 6} // all except the hellos, with which anyone can become a guest
 	for i := range 200 {
@@ -234,23 +235,17 @@ func impostors(players []*player) {
 		for range random.IntN(40) {
 			batch = append(batch, byte(random.IntN(8)))
 		}
-		impostor.do("sendHex", "-5", hex.EncodeToString(batch))
+		impostor.do("sendToRoom", hex.EncodeToString(batch))
 	}
 	impostor.do("setMatchStatus", "[host]")
 	late.do("join", "match", match, "")
-	late.until("2", "hosts")
-	joining := late.start("peer")
-	time.Sleep(500 * time.Millisecond)
 	finish()
 	for _, p := range []*player{host, guest} {
 		if connected := p.events("peer connected"); len(connected) != 1 {
 			p.t.Errorf("the peers are %q", connected)
 		}
 	}
-	impostor.do("leave", "match")
-	if id := joining.value(); id != "3" {
-		late.t.Errorf("the late player has the id %s", id)
-	}
+	late.gets("3", "peer")
 }
 
 // restartedPeers stops both games without a goodbye, as the editor does, and starts them again.

@@ -348,15 +348,16 @@ func host_game(
 
 ## Joins the room with this code, and returns a peer for [member MultiplayerAPI.multiplayer_peer].
 ## It never creates a room.
-## [br]The reason of [member ThrongPeer.error] may be [constant ThrongError.MATCH_UNKNOWN_CODE] or
-## [constant ThrongError.MATCH_FULL].
+## [br]The reason of [member ThrongPeer.error] may be [constant ThrongError.MATCH_UNKNOWN_CODE],
+## [constant ThrongError.MATCH_FULL], or [constant ThrongError.MATCH_KICKED] if the room is closed.
 func join_game(code: String, cancel: ThrongCancel = null) -> ThrongPeer:
 	var game := await _Rooms.join(_session, code, cancel)
 	return await game.create_peer(cancel)
 
 
-## Lists up to 100 public rooms that have a free seat. The [param query] searches their labels, as
-## in [code]+label.map:cave[/code]. For more, pass the page's [code]next[/code] as the cursor.
+## Lists up to 100 public rooms that are open and have a free seat. The [param query] searches their
+## labels, as in [code]+label.map:cave[/code]. For more, pass the page's [code]next[/code] as the
+## cursor.
 func list_games(
 	query := "", cursor := PackedByteArray(), cancel: ThrongCancel = null
 ) -> ThrongApi.HostedPage:
@@ -596,6 +597,7 @@ func _restored(kind: String) -> PackedStringArray:
 	var ids := PackedStringArray()
 	if _session:
 		for stream in _session.departures.unclaimed:
-			if stream.begins_with(kind):
+			# A match's own room is not the game's concern. The match's next peer joins it again.
+			if stream.begins_with(kind) and stream not in _session.saved.match_rooms:
 				ids.append(stream.trim_prefix(kind))
 	return ids

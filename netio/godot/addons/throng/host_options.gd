@@ -1,6 +1,7 @@
 class_name ThrongHostOptions
 extends RefCounted
-## The optional settings of [method ThrongClient.host_game].
+## The optional settings of [method ThrongClient.host_game]. The host can change the first two
+## later: see [method ThrongPeer.set_label] and [method ThrongPeer.set_public].
 
 ## Up to 2,048 bytes of text or JSON, which [method ThrongClient.list_games] shows and searches.
 var label := ""

@@ -1,6 +1,6 @@
 class_name ThrongPeer
 extends MultiplayerPeerExtension
-## Runs Godot's own networking over a relayed match.
+## Runs Godot's own networking over a room or a relayed match.
 ##
 ## [annotation @GDScript.@rpc], [MultiplayerSpawner] and [MultiplayerSynchronizer] work unchanged.
 ## The peer stays connected while a player reconnects, and reliable packets arrive once and in
@@ -20,30 +20,55 @@ signal became_host(snapshot: Variant)
 ## and the nodes of all [MultiplayerSpawner]s are freed. Then comes [signal became_host], or
 ## [signal MultiplayerAPI.connected_to_server] with a new peer id.
 signal handover_started
+## [member is_open], [member is_public], [member label] or [member max_players] has changed. All
+## players in the room get this signal.
+signal room_changed
 
 signal _connected # after Godot has learnt of a peer, and before any of its packets
 
 const _Clock := preload("internal/clock.gd")
-const _Election := preload("internal/election.gd")
 const _Events := preload("internal/peer_events.gd")
 const _Guest := preload("internal/peer_guest.gd")
 const _Host := preload("internal/peer_host.gd")
 const _Ids := preload("internal/ids.gd")
 const _Link := preload("internal/peer_link.gd")
 const _Role := preload("internal/peer_role.gd")
+const _Rooms := preload("internal/rooms.gd")
+const _RoomSettings := preload("internal/room_settings.gd")
 const _Scene := preload("internal/peer_scene.gd")
 const _Snapshot := preload("internal/snapshot.gd")
 
+# Longer than the server keeps the seat of a host who has crashed, by default.
+const _CONNECT_WITHIN := 75_000.0
+
 ## Why the peer could not connect, or has disconnected. It is null if the game has closed it.
 var error: ThrongError
-## The match that carries the packets.
+## The match that this peer was created for.
 var game: ThrongMatch
 ## The code with which others join the room, in upper case.
 var code: String:
 	get:
 		return game.code if game else ""
+## Whether the server lets new players into the room. See [method set_open].
+var is_open: bool:
+	get:
+		return _room != null and _settings().is_open
+## Whether [method ThrongClient.list_games] lists the room while it is open. See [method set_public].
+var is_public: bool:
+	get:
+		return _room != null and _settings().is_public
+## The room's label. See [method set_label].
+var label: String:
+	get:
+		return _settings().label if _room else ""
+## The room's player limit, including the host. See [method set_max_players].
+var max_players: int:
+	get:
+		return _settings().limit if _room else 0
 
-var _role: _Role # null until the peer has a match
+var _room: ThrongMatch # carries the packets; the same as game, if that is a room
+var _role: _Role # null until the peer has a room
+var _is_joining := false # the room; the caller of _connect_to is still waiting
 var _events := _Events.new() # replaced with the role, which a listener may cause at any signal
 var _status := CONNECTION_CONNECTING # as far as the game has polled
 var _session := ""
@@ -53,7 +78,7 @@ var _departed: Array[int] = [] # guests to forget once Godot has read the last p
 var _target := 0
 var _mode := TRANSFER_MODE_RELIABLE
 var _channel := 0
-var _refusing := false
+var _refusing := false # on a guest, it applies once that becomes the host
 var _term := 0 # of the room's host, to which the role belongs
 var _inheritance: ThrongValue # the snapshot for became_host, until the game polls
 var _is_rejoining := false # a handover has interrupted the connection
@@ -110,7 +135,7 @@ func store_snapshot(snapshot: Variant) -> bool:
 		game._session.report(ThrongError._invalid("cannot store the snapshot: " + problem))
 		return false
 	if not _has_new_term(): # otherwise the game's next poll starts the handover
-		game._hosting.store(bytes)
+		_room._hosting.store(bytes)
 	return true
 
 
@@ -118,7 +143,7 @@ func store_snapshot(snapshot: Variant) -> bool:
 ## the host can do this.
 func end_game() -> void:
 	if _check_hosts_room("end the game"):
-		game._hosting.ends_with_leave = true
+		_room._hosting.ends_with_leave = true
 		close()
 
 
@@ -126,19 +151,71 @@ func end_game() -> void:
 ## of a room can do this.
 func remove_member(member: ThrongMember) -> void:
 	if _check_hosts_room("remove a member"):
-		game._free_seat(member.session)
+		_room._free_seat(member.session)
+
+
+## Opens the room to new players, or closes it. This sets
+## [member MultiplayerPeer.refuse_new_connections] to the opposite, and waits for the server.
+## [br]A closed room is not listed, but its players can still reconnect or restart their game. Only
+## the host can change a room, and a successor inherits all changes.
+func set_open(open: bool) -> ThrongResult:
+	if _is_server() and not _ended:
+		_refusing = not open
+		_update_host()
+	return await _change(_RoomSettings.Setting.OPEN, open)
+
+
+## Adds the room to [method ThrongClient.list_games], or hides it. Only the host can do this.
+func set_public(public: bool) -> ThrongResult:
+	return await _change(_RoomSettings.Setting.PUBLIC, public)
+
+
+## Replaces the room's label with up to 2,048 bytes of text or JSON. Only the host can do this.
+func set_label(text: String) -> ThrongResult:
+	return await _change(_RoomSettings.Setting.LABEL, text)
+
+
+## Changes the player limit to a number from 1 to 256. A lower limit removes nobody. Only the host
+## can do this.
+func set_max_players(limit: int) -> ThrongResult:
+	return await _change(_RoomSettings.Setting.LIMIT, limit)
+
+
+func _change(setting: _RoomSettings.Setting, value: Variant) -> ThrongResult:
+	if _ended or not _is_server():
+		return ThrongResult._of(_not_host("change it"))
+	return ThrongResult._of(await _settings().change(setting, value, _term))
+
+
+func _settings() -> _RoomSettings:
+	return _room._hosting.settings
+
+
+func _on_settings_changed(was_open: bool) -> void:
+	var host := _role as _Host
+	if host and is_open:
+		host.forget_former_guests()
+	# A backend may have opened or closed the room.
+	if host and is_open != was_open and not _settings().is_changing(_RoomSettings.Setting.OPEN):
+		_refusing = not is_open
+		_update_host()
+	_room.label = label
+	room_changed.emit()
 
 
 func _check_hosts_room(action: String) -> bool:
-	if game and game._hosting and _is_server():
+	if _is_server():
 		return not _ended
-	var text := "only the host of a room can " + action
-	var failure := ThrongError.new(ThrongError.Code.PERMISSION_DENIED, text, ThrongError.HOSTED_NOT_HOST)
 	if game:
-		game._session.report(failure)
+		game._session.report(_not_host(action))
 	else:
-		push_warning("Throng: %s" % failure)
+		push_warning("Throng: %s" % _not_host(action))
 	return false
+
+
+static func _not_host(action: String) -> ThrongError:
+	var text := "only the host of a room can " + action
+	return ThrongError.new(ThrongError.Code.PERMISSION_DENIED, text, ThrongError.HOSTED_NOT_HOST)
 
 
 func _links_to(peer_id: int) -> Array[_Link]:
@@ -153,9 +230,10 @@ func _links_to(peer_id: int) -> Array[_Link]:
 func _notification(what: int) -> void:
 	if what == NOTIFICATION_PREDELETE and game and not _ended:
 		# An object that is being freed cannot call its own methods, such as _close.
-		game._is_leaving = true
-		_role.say_farewell()
-		game.leave()
+		if _role:
+			_room._is_leaving = true
+			_role.say_farewell()
+		_Rooms.leave(game, _room)
 
 
 # Returns when this peer has its id, or has ended.
@@ -169,17 +247,41 @@ func _connect_to(relayed: ThrongMatch, cancel: ThrongCancel) -> void:
 	game = relayed
 	game._has_peer = true
 	_session = game._session.id()
-	var listeners := _listeners()
-	for source: Signal in listeners:
-		source.connect(listeners[source])
-	if game._hosting:
-		await _join_room(cancel)
+	_listen()
+	if relayed._hosting:
+		await _join_room(relayed, cancel)
 	else:
-		await _find_role(cancel)
+		await _join_room_of(relayed, cancel)
 
 
 func _listeners() -> Dictionary[Signal, Callable]:
-	return {game._ticked: _tick, game._leaving: _leave, game.closed: _end}
+	var listeners: Dictionary[Signal, Callable] = {}
+	if _room:
+		listeners = {_room._ticked: _tick, _room._leaving: _leave, _room.closed: _on_room_closed}
+		listeners[_settings().changed] = _on_settings_changed
+	if game and game != _room:
+		listeners.merge({game._ticked: _tick, game._leaving: _leave, game.closed: _end})
+	return listeners
+
+
+func _listen() -> void:
+	var listeners := _listeners()
+	for source: Signal in listeners:
+		source.connect(listeners[source])
+
+
+func _stop_listening() -> void:
+	var listeners := _listeners()
+	for source: Signal in listeners:
+		source.disconnect(listeners[source])
+
+
+func _set_room(room: ThrongMatch) -> void:
+	_stop_listening()
+	_drop_role()
+	_room = room
+	_term = 0
+	_listen()
 
 
 static func _check(relayed: ThrongMatch) -> ThrongError:
@@ -194,54 +296,62 @@ static func _check(relayed: ThrongMatch) -> ThrongError:
 	return null
 
 
-func _find_role(cancel: ThrongCancel) -> void:
-	var guest := _become_guest()
-	var started := _Clock.now()
-	while _is_waiting(guest):
-		var hosts := _Election.claimants(game)
-		var failure := _Election.check_wait(game, _Clock.now() - started)
-		if cancel and cancel.reason:
-			_end(cancel.reason)
-		elif failure:
-			_end(failure)
-		elif _Election.may_claim(game):
-			var has_won := await _Election.claim(game)
-			if has_won and _is_waiting(guest):
-				return _become_host()
-		elif hosts.size() == 1:
-			guest.greet(hosts[0])
-		await _Clock.next_frame()
-
-
-func _is_waiting(guest: _Guest) -> bool:
-	return _role == guest and not guest.id and not guest.is_dismissed and not _ended
+# If the host leaves before it has admitted this player, the match needs a new room.
+func _join_room_of(relayed: ThrongMatch, cancel: ThrongCancel) -> void:
+	while game == relayed and not _ended and not _room:
+		var room := await _Rooms.join_for(relayed, cancel)
+		if game != relayed or _ended: # the game has closed this peer, or the bridge has moved on
+			room.leave()
+		elif not room.is_closed:
+			await _join_room(room, cancel)
+		elif not _Rooms.is_race(room._stop.reason):
+			_end(room._stop.reason)
 
 
 # Nothing polls the peer yet, so this follows the changes of the host.
-func _join_room(cancel: ThrongCancel) -> void:
-	while not _ended:
+func _join_room(room: ThrongMatch, cancel: ThrongCancel) -> void:
+	room._has_peer = true
+	_set_room(room)
+	_is_joining = true
+	while _room == room and not _ended:
 		if _has_new_term():
 			_follow_term()
 		if cancel and cancel.reason:
-			return _end(cancel.reason)
-		if _role.id or _inheritance:
+			_end(cancel.reason)
+		elif _role.id or _inheritance:
+			_is_joining = false
 			return
-		await _Clock.next_frame()
+		else:
+			await _Clock.next_frame()
+
+
+func _on_room_closed(reason: ThrongError) -> void:
+	var is_unadmitted := _is_joining and not _ended and not _get_unique_id()
+	if is_unadmitted and _room != game and _Rooms.is_race(reason):
+		_set_room(null)
+	else:
+		_end(reason)
+
+
+func _is_waiting(guest: _Guest) -> bool:
+	if _role != guest or _ended or _room.is_closed:
+		return false
+	return not guest.id and not guest.is_dismissed
 
 
 func _has_new_term() -> bool:
-	return game and game._hosting and game._hosting.term != _term and not _ended
+	return _room and _room._hosting.term != _term and not _ended
 
 
-# Takes the role that the server's record gives this player. Members' statuses do not count.
+# Takes the role that the server's record gives this player.
 func _follow_term() -> void:
 	var guest := _become_guest()
-	_term = game._hosting.term
-	if game._hosting.is_host():
+	_term = _room._hosting.term
+	if _room._hosting.is_host():
 		await _inherit(guest)
 		return
-	var host := game._hosting.host
-	var deadline := _Clock.now() + _Election.CONNECT_WITHIN
+	var host := _room._hosting.host
+	var deadline := _Clock.now() + _CONNECT_WITHIN
 	while _is_waiting(guest) and not _has_new_term():
 		if _Clock.now() > deadline:
 			return _end(ThrongError.new(ThrongError.Code.DEADLINE_EXCEEDED, "the host does not answer"))
@@ -253,9 +363,10 @@ func _follow_term() -> void:
 # A successor gets the id 1 only together with became_host. Otherwise its game could overwrite the
 # snapshot with a world that it has not restored yet.
 func _inherit(guest: _Guest) -> void:
-	var snapshot := await game._hosting.load_snapshot()
+	var hosting := _room._hosting
+	var snapshot := await hosting.load_snapshot()
 	if snapshot.error:
-		await game._hosting.refresh() # the term may be over already
+		await hosting.refresh() # the term may be over already
 	if not _is_waiting(guest) or _has_new_term():
 		return
 	if snapshot.error:
@@ -274,7 +385,7 @@ func _announce_hosting() -> void:
 	_inheritance = null
 	if not _is_server():
 		_become_host()
-		for session: String in game._hosting.approved:
+		for session: String in _room._hosting.approved:
 			(_role as _Host).inherited[session] = true
 	_is_rejoining = false
 	became_host.emit(snapshot)
@@ -286,6 +397,8 @@ func _hand_over() -> void:
 	var peer_ids := api.get_peers() if api else _other_ids()
 	var was_connected := _status == CONNECTION_CONNECTED
 	_role.stop()
+	if _role is _Host:
+		_refusing = false # the room has it, and the next host may open it
 	if was_connected:
 		_is_rejoining = true
 		_role.id = 0 # so that a former host's listeners do not act as the server
@@ -302,16 +415,16 @@ func _hand_over() -> void:
 		_Scene.reset(api)
 
 
-# In a room, the link also ends when the host is replaced, and that news may still be on its way.
+# The link also ends when the host is replaced, and that news may still be on its way.
 func _on_dismissed(reason: ThrongError) -> void:
-	if not game._hosting:
-		return _end(reason)
+	if reason.code == ThrongError.Code.FAILED_PRECONDITION:
+		return _end(reason) # another version; the removal that follows would hide this cause
 	var guest := _role
-	var failure := await game._hosting.refresh()
-	if guest != _role or _has_new_term() or game.is_closed:
+	var failure := await _room._hosting.refresh()
+	if guest != _role or _has_new_term() or _room.is_closed:
 		return
 	if failure and failure.reason == ThrongError.HOSTED_ENDED:
-		game._check_ending(reason) # closes the match with the server's reason
+		_room._check_ending(reason) # closes the room with the server's reason
 	else:
 		_end(reason)
 
@@ -325,7 +438,7 @@ func _on_host_restarted() -> void:
 # Starts again in the same match, as a guest who has yet to greet a host.
 func _become_guest() -> _Guest:
 	_drop_role()
-	var guest := _Guest.new(game, _events)
+	var guest := _Guest.new(_room, _events)
 	guest.ended.connect(_on_dismissed)
 	guest.host_restarted.connect(_on_host_restarted)
 	_role = guest
@@ -335,8 +448,8 @@ func _become_guest() -> _Guest:
 # Starts again in the same match, as a host without guests.
 func _become_host() -> void:
 	_drop_role()
-	_role = _Host.new(game, _events)
-	_update_host()
+	_role = _Host.new(_room, _events)
+	_set_refuse_new_connections(_refusing or not is_open)
 	_status = CONNECTION_CONNECTED
 	_connected.emit()
 
@@ -354,12 +467,10 @@ func _drop_role() -> void:
 
 # Lets the bridge use one peer for several matches.
 func _restart() -> void:
-	if game:
-		var listeners := _listeners()
-		for source: Signal in listeners:
-			source.disconnect(listeners[source])
+	_stop_listening()
 	_drop_role()
 	game = null
+	_room = null
 	error = null
 	_ended = false
 	_term = 0
@@ -390,6 +501,8 @@ func _tick() -> void:
 	if game._is_online() and game._session.id() != _session:
 		var text := "the session was lost, so the other players have seen this one leave"
 		return _end(ThrongError.new(ThrongError.Code.ABORTED, text, ThrongError.SESSION_EXPIRED))
+	if not _role:
+		return
 	if _has_new_term():
 		_role.stop() # the handover follows once the game has polled the last packets
 	_role.tick()
@@ -397,7 +510,7 @@ func _tick() -> void:
 
 func _leave() -> void:
 	if _role and not _ended:
-		game._is_leaving = true
+		_room._is_leaving = true
 		_role.say_farewell()
 	_end(null)
 
@@ -408,9 +521,10 @@ func _end(reason: ThrongError) -> void:
 	_ended = true
 	error = reason
 	_events.add(_Events.Kind.ENDED, 0)
-	if game:
+	if _role:
 		_role.stop()
-		game.leave()
+	if game:
+		_Rooms.leave(game, _room)
 
 
 func _poll() -> void:
@@ -441,7 +555,7 @@ func _poll() -> void:
 # A MultiplayerAPI lists a guest only once it has passed the game's auth_callback.
 func _approve_guests() -> void:
 	var host := _role as _Host
-	if not host or not game._hosting or not host.has_unapproved_guests():
+	if not host or not host.has_unapproved_guests():
 		return
 	var api := _Scene.api_of(self)
 	var peer_ids := api.get_peers() if api else _other_ids()
@@ -566,10 +680,14 @@ func _set_target_peer(peer_id: int) -> void:
 func _set_refuse_new_connections(refuse: bool) -> void:
 	_refusing = refuse
 	_update_host()
+	if _is_server() and not _ended:
+		_room._hosting.set_open(not refuse, _term)
 
 
 func _is_refusing_new_connections() -> bool:
-	return _refusing
+	if _is_server() or not _room:
+		return _refusing
+	return _refusing or not is_open
 
 
 func _is_server() -> bool:

@@ -55,7 +55,8 @@ class Player:
 
 	func _on_became_host(snapshot: Variant) -> void:
 		snapshots.append(snapshot)
-		room.refuse_new_connections = locks
+		if locks:
+			room.refuse_new_connections = true
 		things.spawn(["T1", 1])
 
 	func _on_connected(id: int) -> void:
@@ -80,7 +81,11 @@ func _initialize() -> void:
 		_member_without_a_link_loses_its_seat: _options(true, LONG_WAIT),
 		_stray_messages_get_few_answers: _options(true, LONG_WAIT),
 		_restarted_host_keeps_its_guests: _options(true, LONG_WAIT),
-		_status_does_not_make_a_host: _options(true, LONG_WAIT),
+		_host_changes_the_listing: _options(false, LONG_WAIT),
+		_bad_changes_are_refused: _options(true, LONG_WAIT),
+		_successor_inherits_the_last_changes: _options(true, LONG_WAIT),
+		_former_host_changes_nothing: _options(true, SHORT_WAIT),
+		_closed_room_lets_its_players_return: _options(true, LONG_WAIT),
 		_bad_snapshots_are_refused: _options(true, LONG_WAIT),
 		_two_handovers_keep_the_newest_snapshot: _options(true, LONG_WAIT),
 		_host_returns_in_time: _options(true, LONG_WAIT),
@@ -273,9 +278,9 @@ func _refusals_and_kicks_free_the_seat() -> void:
 	await _expect(func() -> bool: return _a.room.game.count == 2, "a kicked guest has its seat")
 	_restore(_c)
 	await _expect_end(_c, ThrongError.MATCH_KICKED)
-	_a.room.refuse_new_connections = true
 	var d := await _new_player()
-	var game := await d.client.join_match(_a.room.game.id)
+	var game := await d.client.join_match(_a.room.game.id) # it has a seat before the room closes
+	_a.room.refuse_new_connections = true
 	game._send_to_peer(_a.client.session_id, ThrongPeer._Link.hello(1))
 	await _expect(func() -> bool: return game.is_closed, "a refused guest has its seat")
 	var peer := await d.client.join_game(_code)
@@ -333,12 +338,120 @@ func _restarted_host_keeps_its_guests() -> void:
 	_check(restarted.snapshots == ["stored"], str(restarted.snapshots))
 
 
-func _status_does_not_make_a_host() -> void:
-	await _c.room.game.set_status("[host]")
-	var d := await _join(await _new_player())
-	await _play([_a, _b, _c, d])
+func _expect_refusal(reason: String, player: Player = null) -> void:
+	if not player:
+		player = await _new_player()
+	var peer := await player.client.join_game(_code)
+	_check(peer.error != null and peer.error.reason == reason, "a stranger got %s" % peer.error)
+
+
+# The list follows the room a moment later.
+func _expect_listed(query: String, is_listed: bool) -> void:
+	var deadline := Time.get_ticks_msec() + Table.PATIENCE_MS
+	var is_ours := func(room: ThrongApi.HostedListing) -> bool: return room.code == _code
+	while Time.get_ticks_msec() < deadline:
+		var page := await _c.client.list_games(query)
+		if not page.error and page.matches.any(is_ours) == is_listed:
+			return
+	_check(false, "listed for '%s': %s" % [query, not is_listed])
+
+
+func _settings_of(player: Player) -> Array:
+	return [player.room.is_open, player.room.is_public, player.room.label, player.room.max_players]
+
+
+func _host_changes_the_listing() -> void:
+	var seen := []
+	_b.room.room_changed.connect(func() -> void: seen.append(_settings_of(_b)))
+	_check(_settings_of(_b) == [true, true, '{"map": "cave"}', 4], str(_settings_of(_b)))
+	await _a.room.set_label('{"map": "lake"}')
+	await _expect_listed("+label.map:lake", true)
+	await _expect_listed("+label.map:cave", false)
+	for change: Callable in [_a.room.set_public, _a.room.set_open]:
+		for value: bool in [false, true]:
+			await change.call(value)
+			await _expect_listed("", value)
+	await _a.room.set_max_players(2)
+	await _expect_listed("", false)
+	await _expect_refusal(ThrongError.MATCH_FULL)
+	await _expect(func() -> bool: return [true, true, '{"map": "lake"}', 2] in seen, "no signal")
+	_check(_b.room.game.label == '{"map": "lake"}', _b.room.game.label)
+	await _a.room.set_max_players(5)
+	await _play([_a, _b, _c, await _join(await _new_player()), await _join(await _new_player())])
+
+
+func _bad_changes_are_refused() -> void:
+	var before := _settings_of(_a)
+	for result: ThrongResult in [
+		await _a.room.set_label("x".repeat(2049)),
+		await _a.room.set_max_players(0),
+		await _a.room.set_max_players(-1),
+		await _a.room.set_max_players(257),
+	]:
+		_check(result.error and result.error.code == ThrongError.Code.INVALID_ARGUMENT, str(result.error))
+	for result: ThrongResult in [
+		await _b.room.set_open(false),
+		await _b.room.set_label("mine"),
+		await _b.client.hosted.update(_b.room.game.id, 1, false),
+	]:
+		_check(result.error and result.error.reason == ThrongError.HOSTED_NOT_HOST, str(result.error))
+	await _a.room.game._hosting.refresh()
+	_check(_settings_of(_a) == before, str(_settings_of(_a)))
+
+
+# The host waits for none of its changes, and leaves in the same frame.
+func _successor_inherits_the_last_changes() -> void:
+	for i in 100:
+		_a.room.set_label("round %d" % i)
+	_a.room.set_public(true)
+	_a.room.set_max_players(8)
+	_a.api.refuse_new_connections = true
 	_a.room.close()
-	await _play([_b, _c, d])
+	await _play([_b, _c])
+	_check(_settings_of(_b) == [false, true, "round 99", 8], str(_settings_of(_b)))
+	_check(_b.api.refuse_new_connections, "the successor does not refuse")
+	await _expect_refusal(ThrongError.MATCH_KICKED, _a)
+	await _expect_listed("", false)
+	_b.api.refuse_new_connections = false
+	await _expect_listed("", true)
+	await _play([_b, _c, await _join(await _new_player())])
+
+
+func _former_host_changes_nothing() -> void:
+	await _a.room.game._hosting.finish()
+	await _cut(_a)
+	await _play([_b, _c])
+	var results: Array[ThrongResult] = []
+	var close := func() -> void: results.append(await _a.room.set_open(false))
+	close.call()
+	_restore(_a)
+	await _play([_b, _a, _c])
+	await _expect(func() -> bool: return not results.is_empty(), "no result")
+	_check(results[0].error and results[0].error.reason == ThrongError.HOSTED_NOT_HOST, str(results[0].error))
+	_b.room.close()
+	await _play([_a, _c])
+	await _play([_a, _c, await _join(await _new_player())])
+
+
+# A guest's game restarts twice: with its saved session, and then with a new one.
+func _closed_room_lets_its_players_return() -> void:
+	var device := "device-%d" % randi()
+	var d := await _join(_table.add_seat(Player.new(), await _table.log_in(device)) as Player)
+	await _play([_a, _b, _c, d])
+	await _a.room.set_open(false)
+	await _a.room.set_max_players(2)
+	for keeps_session: bool in [true, false]:
+		await _cut(d)
+		await _expect_away(_a, d)
+		d.client.free()
+		d.client = null
+		if not keeps_session:
+			DirAccess.remove_absolute("user://" + device)
+		d = await _join(_table.add_seat(Player.new(), await _table.log_in(device)) as Player)
+		await _play([_a, _b, _c, d])
+	d.room.close()
+	await _play([_a, _b, _c])
+	await _expect_refusal(ThrongError.MATCH_KICKED, d)
 
 
 func _bad_snapshots_are_refused() -> void:
@@ -502,9 +615,12 @@ func _handover_follows_a_killed_node() -> void:
 		return link and link.url.ends_with("/moved")
 	await _expect(func() -> bool: return _table.seats.filter(has_moved).size() >= 2, "no moves")
 	await _store(_a, "stored")
+	await _a.room.set_open(false)
 	print("kill the node")
 	OS.read_string_from_stdin()
 	await _play([_a, _b, _c])
 	_a.room.close()
 	await _play([_b, _c])
 	_check(_b.snapshots == ["stored"] and _c.signals == ["handover"], str(_b.snapshots, _c.signals))
+	_check(not _b.room.is_open and _b.api.refuse_new_connections, "the room is open again")
+	await _expect_refusal(ThrongError.MATCH_KICKED, _a)

@@ -22,6 +22,11 @@ func _initialize() -> void:
 		_large_transfer_arrives,
 		_forced_disconnect_emits_no_signal,
 		_guests_know_each_others_members,
+		_match_hides_its_room,
+		_member_cannot_take_the_host_role,
+		_player_by_id_waits_for_a_host,
+		_waiting_player_replaces_a_leaving_host,
+		_leave_waits_for_the_last_packets,
 	]
 	for test in tests:
 		var table := Table.new(false)
@@ -103,15 +108,15 @@ func _frame_keeps_its_order(table: Table, _host: Seat, guest: Seat) -> void:
 
 func _refusal_holds_within_a_frame(table: Table, host: Seat, _guest: Seat) -> void:
 	host.api.peer_connected.connect(func(_id: int) -> void: host.api.refuse_new_connections = true)
-	var errors: Array[String] = []
-	var enter := func(seat: Seat) -> void: errors.append(str(await table.enter(seat)))
+	var errors: Array[ThrongError] = []
+	var enter := func(seat: Seat) -> void: errors.append(await table.enter(seat))
 	for _i in 3:
 		table.add_seat(Seat.new(), await table.log_in())
 	host.stalled_until = Engine.get_process_frames() + 60
 	for seat: Seat in table.seats.slice(3):
 		enter.call(seat)
 	await table.until(func() -> bool: return errors.size() == 3)
-	_check(errors.count("ABORTED: the host has refused this player") == 2, str(errors))
+	_check(errors.count(null) == 1, str(errors))
 	_check(host.api.get_peers().size() == 3, "the peers are %s" % host.api.get_peers())
 
 
@@ -156,3 +161,62 @@ func _guests_know_each_others_members(table: Table, _host: Seat, guest: Seat) ->
 	_check(member and member.user == other.client.user_id, "the member who is leaving")
 	var is_gone := await table.until(func() -> bool: return peer.get_member(id) == null)
 	_check(is_gone, "the member who has left")
+
+
+func _match_hides_its_room(table: Table, _host: Seat, _guest: Seat) -> void:
+	var device := "device-%d" % randi()
+	var seat := table.add_seat(Seat.new(), await table.log_in(device))
+	await table.enter(seat)
+	var peer: ThrongPeer = seat.peer
+	var id := peer.game.id
+	_check(seat.client.current_match == peer.game and id == ThrongClient._Ids.of_named_match(table.match_name), id)
+	seat.client.free()
+	seat.client = null
+	var restarted := table.add_seat(Seat.new(), await table.log_in(device))
+	var restored := restarted.client.restored_matches()
+	_check(restored == PackedStringArray([id]), "the restored matches are %s" % restored)
+	var error := await table.enter(restarted)
+	_check(not error, "joining after a restart: %s" % error)
+
+
+func _member_cannot_take_the_host_role(table: Table, host: Seat, guest: Seat) -> void:
+	var peer: ThrongPeer = guest.peer
+	await peer.game.set_status("[host]")
+	var second := await guest.client.hosted.create(4, peer._room.code)
+	_check(second.error and second.error.reason == ThrongError.MATCH_CODE_TAKEN, str(second.error))
+	var error := await table.enter(table.add_seat(Seat.new(), await table.log_in()))
+	_check(not error and await table.until(func() -> bool: return host.api.get_peers().size() == 3), str(error))
+
+
+func _player_by_id_waits_for_a_host(table: Table, host: Seat, guest: Seat) -> void:
+	var created := await host.client.create_match()
+	var joined := await guest.client.join_match(created.id)
+	var peers: Array[ThrongPeer] = []
+	var connect_guest := func() -> void: peers.append(await joined.create_peer())
+	connect_guest.call()
+	await guest.client.hosted.find("a later request")
+	var first := await created.create_peer()
+	await table.until(func() -> bool: return not peers.is_empty())
+	_check(first.get_unique_id() == 1 and peers[0].get_unique_id() == 2, str(first.error, peers[0].error))
+
+
+func _waiting_player_replaces_a_leaving_host(table: Table, host: Seat, _guest: Seat) -> void:
+	var peer: ThrongPeer = host.peer
+	peer._role.stop() # it answers nobody
+	var seat := table.add_seat(Seat.new(), await table.log_in())
+	table.enter(seat)
+	await table.until(func() -> bool: return peer._room.count == 4)
+	peer.close()
+	_check(await table.until(func() -> bool: return seat.peer != null), "the player still waits")
+	_check(seat.peer.get_unique_id() == 1, "its id is %d" % seat.peer.get_unique_id())
+
+
+func _leave_waits_for_the_last_packets(table: Table, host: Seat, guest: Seat) -> void:
+	var peer: ThrongPeer = guest.peer
+	var bytes := PackedByteArray()
+	bytes.resize(1 << 20)
+	guest.sure.rpc_id(1, bytes)
+	await peer.game.leave()
+	guest.client.free()
+	guest.client = null
+	_check(await table.until(func() -> bool: return host.calls == [bytes]), "the packet was lost")

@@ -6,11 +6,13 @@ const Link := preload("peer_link.gd")
 
 const LINGER_MAX := 10_000.0
 
+var room: ThrongMatch # that has the links in place of this match, and is being left
+
 var _deadlines: Dictionary[Link, float] = {}
 
 
 func is_empty() -> bool:
-	return _deadlines.is_empty()
+	return _deadlines.is_empty() and (not room or room.is_closed)
 
 
 # The link's receiver is told to disconnect once it has everything, unless the player is leaving.

@@ -2,6 +2,7 @@ extends RefCounted
 # Mirrors the server's record of who hosts a room, and sends the host's requests.
 
 const Clock := preload("clock.gd")
+const RoomSettings := preload("room_settings.gd")
 const Session := preload("session.gd")
 const Snapshot := preload("snapshot.gd")
 
@@ -13,6 +14,7 @@ var host := "" # a session; empty while the host has left and all guests are awa
 var term := 0 # rises with each change of the host
 var approved: Array = [] # the sessions of the guests that this host has inherited
 var ends_with_leave := false # the room, for all players
+var settings: RoomSettings
 
 var _session: Session
 var _id: String
@@ -27,6 +29,7 @@ func _init(session: Session, id: String, stop: ThrongCancel) -> void:
 	_session = session
 	_id = id
 	_stop = stop
+	settings = RoomSettings.new(session, id, stop)
 
 
 func is_host() -> bool:
@@ -39,6 +42,7 @@ func note(record: ThrongApi.HostedHost) -> void:
 		term = record.term
 		host = record.session
 		_unsent = PackedByteArray()
+	settings.note(record)
 
 
 func refresh() -> ThrongError:
@@ -85,6 +89,14 @@ func approve(session: String) -> void:
 	_approvals -= 1
 
 
+# Opens or closes the room for a caller that cannot wait for the result.
+func set_open(open: bool, in_term: int) -> void:
+	var error := await settings.change(RoomSettings.Setting.OPEN, open, in_term)
+	# Until the server's upgrade is finalised, the host's own peer still refuses newcomers.
+	if error and error.code != ThrongError.Code.UNIMPLEMENTED:
+		_report(error)
+
+
 # Removes a player whom the host has refused or disconnected, and who may never leave by itself.
 func free_seat(session: String) -> void:
 	if is_host():
@@ -99,9 +111,13 @@ func finish() -> void:
 		var reply := await _session.internal.hosted.close(_id, _stop)
 		return _report(reply.error)
 	var deadline := Clock.now() + FINISH_WITHIN
-	while (_unsent or _is_storing or _approvals) and not _stop.reason and Clock.now() < deadline:
+	while _has_unanswered_changes() and not _stop.reason and Clock.now() < deadline:
 		_send_snapshot()
 		await Clock.next_frame()
+
+
+func _has_unanswered_changes() -> bool:
+	return _unsent or _is_storing or _approvals or not settings.is_settled()
 
 
 func _send_snapshot() -> void:

@@ -6,6 +6,8 @@ const ZERO := "00000000-0000-0000-0000-000000000000"
 const MATCH_NAMES := "521be7360d8c4c419a7e145f83c26bd0"
 # Nakama's form of a session id starts with this.
 const SESSION_PREFIX := "00000000-0000-0000-"
+# The code of a relayed match's own room is this, and the digits of the match's id.
+const MATCH_ROOM_PREFIX := "ROOMOFMATCH"
 
 
 static func random_bytes(count: int) -> PackedByteArray:
@@ -21,6 +23,14 @@ static func of_named_match(name: String) -> String:
 	sha1.start(HashingContext.HASH_SHA1)
 	sha1.update(MATCH_NAMES.hex_decode() + name.to_utf8_buffer())
 	return _versioned(sha1.finish().slice(0, 16), 5)
+
+
+static func room_code_of(match_id: String) -> String:
+	return MATCH_ROOM_PREFIX + match_id.replace("-", "").to_upper()
+
+
+static func is_room_of_match(code: String) -> bool:
+	return code.begins_with(MATCH_ROOM_PREFIX) and code.length() == room_code_of(ZERO).length()
 
 
 static func to_uuid(bytes: PackedByteArray) -> String:

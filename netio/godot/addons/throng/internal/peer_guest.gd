@@ -50,7 +50,7 @@ static func _explain_refusal(notice: PackedByteArray) -> ThrongError:
 
 
 func _receive_close(link: Link, cause: int) -> void:
-	if cause == Link.Cause.RESTARTED and _game._hosting:
+	if cause == Link.Cause.RESTARTED:
 		host_restarted.emit()
 	else:
 		super(link, cause)

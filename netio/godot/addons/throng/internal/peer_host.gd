@@ -5,7 +5,7 @@ extends "peer_role.gd"
 const READMIT_AFTER := 2000.0
 # A member without a link gets at most one answer in this time. It is below a guest's HELLO_EVERY.
 const ANSWER_EVERY := 200.0
-# How long a connected member of a room may have no link. It outlasts a handover and a farewell.
+# How long a connected member may have no link. It outlasts a handover and a farewell.
 const GREET_WITHIN := 15_000.0
 const REPORT_EVERY := 1000.0
 # The packets that one guest can make the host decode: over 300 in each frame at 60 a second. Within
@@ -21,6 +21,9 @@ var is_in_use := false
 # connection is not a new one.
 var inherited: Dictionary[String, bool] = {}
 
+# The members who were admitted, and have restarted their game or are about to. They are not new.
+var _returning_sessions: Dictionary[String, bool] = {}
+var _returning_users: Dictionary[String, bool] = {}
 var _next_id := HOST + 1
 var _admitted_at: Dictionary[String, float] = {} # by session
 var _refused_at: Dictionary[String, float] = {} # by session
@@ -39,7 +42,7 @@ func _init(game: ThrongMatch, events: Events) -> void:
 
 func tick() -> void:
 	super()
-	if _game._hosting and not is_stopped():
+	if not is_stopped():
 		_free_unused_seats()
 
 
@@ -54,9 +57,16 @@ func admit(peer_id: int) -> bool:
 		_remove(link, "was refused")
 		return false
 	inherited.erase(link.session)
+	_returning_sessions.erase(link.session)
+	_returning_users.erase(members[peer_id].user)
 	if _unwelcomed.has(peer_id):
 		_welcome(link)
 	return true
+
+
+# Call it when the room opens. The players who have left meanwhile are newcomers from then on.
+func forget_former_guests() -> void:
+	_returning_users.clear()
 
 
 func has_unapproved_guests() -> bool:
@@ -90,6 +100,8 @@ func _receive_unlinked(session: String, message: PackedByteArray) -> void:
 	elif Link.version_of(message) != Link.VERSION:
 		_refuse(session, token, Link.Cause.VERSION)
 		_report_version(session, Link.version_of(message))
+	elif not _game._roster.by_session.has(session):
+		return # the guest repeats its hello, and the list will have it by then
 	elif _refuses(session) or links.size() >= PEERS_MAX:
 		_refuse(session, token, Link.Cause.REFUSED)
 	elif _may_arrive(session):
@@ -121,7 +133,14 @@ func _answer(session: String, notice: PackedByteArray) -> void:
 
 
 func _refuses(session: String) -> bool:
-	return refuses and not inherited.has(session)
+	var user := _member_of(session).user
+	var is_returning := _returning_sessions.has(session) or _returning_users.has(user)
+	return refuses and not is_returning and not _was_admitted(session)
+
+
+func _was_admitted(session: String) -> bool:
+	var link: Link = _by_session.get(session)
+	return inherited.has(session) or (link != null and _approved.has(link.id))
 
 
 func _refuse(session: String, token: int, cause: Link.Cause) -> void:
@@ -134,12 +153,13 @@ func _refuse(session: String, token: int, cause: Link.Cause) -> void:
 
 # If not, the guest repeats its hello.
 func _may_arrive(session: String) -> bool:
-	var is_due: bool = Clock.now() > _admitted_at.get(session, -INF) + READMIT_AFTER
-	return is_due and _game._roster.by_session.has(session)
+	return Clock.now() > _admitted_at.get(session, -INF) + READMIT_AFTER
 
 
 func _arrive(session: String, token: int) -> void:
 	if _by_session.has(session):
+		if _was_admitted(session):
+			_returning_sessions[session] = true
 		_drop(_by_session[session], "has restarted")
 	_admitted_at[session] = Clock.now()
 	var link := _add_link(_next_id, session, token)
@@ -190,6 +210,10 @@ func _remove(link: Link, why: String) -> void:
 
 
 func _on_member_left(member: ThrongMember) -> void:
+	# The server seats a new session in a closed room only in place of the same user's absent one.
+	if not _game._hosting.settings.is_open and _was_admitted(member.session):
+		_returning_users[member.user] = true
+	_returning_sessions.erase(member.session)
 	_admitted_at.erase(member.session)
 	_refused_at.erase(member.session)
 	_answered_at.erase(member.session)

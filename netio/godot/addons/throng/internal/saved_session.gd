@@ -8,6 +8,7 @@ var session := ""
 var streams := PackedStringArray()
 var leaving := PackedStringArray()
 var tickets := PackedStringArray()
+var match_rooms := PackedStringArray() # the streams that the addon has joined for a match's peer
 var resumes := true # whether to continue the session in the file
 
 var _path: String
@@ -37,10 +38,11 @@ func read(credential: String) -> PackedByteArray:
 		streams = _read_list(file)
 		leaving = _read_list(file)
 		tickets = _read_list(file)
+		match_rooms = _read_list(file)
 	return _resume
 
 
-# The lists are the streams, the streams that are being left, and the tickets.
+# The lists are the streams, the streams that are being left, the tickets and the matches' rooms.
 func write(id: String, resume: PackedByteArray, lists: Array[PackedStringArray]) -> void:
 	var lines: PackedStringArray = [_player, id, resume.hex_encode()]
 	for list in lists:

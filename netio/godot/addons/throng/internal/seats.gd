@@ -42,6 +42,14 @@ static func join(
 static func open(
 	game: ThrongMatch, session: Session, id: String, cancel: ThrongCancel
 ) -> ThrongMatch:
+	await open_quietly(game, session, id, cancel)
+	return announce(game, session)
+
+
+# Like open, but does not make it the client's current match.
+static func open_quietly(
+	game: ThrongMatch, session: Session, id: String, cancel: ThrongCancel
+) -> void:
 	var stream := "match:" + Ids.parse(id)
 	if not Ids.parse(id):
 		game.error = ThrongError._invalid("%s is not a match's id" % var_to_str(id))
@@ -51,10 +59,9 @@ static func open(
 	if earlier and earlier._has_begun_to_leave():
 		await earlier.leave()
 	await game._open(session, stream, cancel)
-	return _announce(game, session)
 
 
-static func _announce(game: ThrongMatch, session: Session) -> ThrongMatch:
+static func announce(game: ThrongMatch, session: Session) -> ThrongMatch:
 	if not game.error and session.client:
 		session.client._on_match_joined(game)
 	return game
@@ -87,7 +94,7 @@ static func play(api: ThrongApi.Operations, session: Session, r: Request) -> Thr
 		if game:
 			game.code = seat.code
 			game.error = await game._opening.wait()
-			_announce(game, session)
+			announce(game, session)
 		else:
 			game = ThrongMatch.new()
 			game.code = seat.code

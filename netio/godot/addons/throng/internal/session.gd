@@ -119,7 +119,19 @@ func save() -> void:
 		if is_asking and name not in departures.unclaimed:
 			leaving.append(name)
 	var tickets := PackedStringArray(matchmaker.searches.keys())
-	saved.write(id(), connection.welcome.resume, [joined, leaving, tickets])
+	saved.write(id(), connection.welcome.resume, [joined, leaving, tickets, _match_rooms()])
+
+
+func _match_rooms() -> PackedStringArray:
+	var names := PackedStringArray()
+	for name in saved.match_rooms:
+		if departures.unclaimed.has(name):
+			names.append(name)
+	for name in streams:
+		var game := streams[name] as ThrongMatch
+		if game and Departures.Ids.is_room_of_match(game.code):
+			names.append(name)
+	return names
 
 
 # Waits briefly for unanswered writes, and ends the session.
