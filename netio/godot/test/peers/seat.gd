@@ -32,10 +32,16 @@ func _run_frame() -> void:
 	var runs := frame % period == 0 and frame >= stalled_until
 	if client:
 		client.set_process(runs)
-		if frame < offline_until and client._session.connection.link:
-			client._session.connection.link.end(ThrongError._unavailable("the test has cut it"))
+	_cut_if_offline(frame)
 	if runs:
 		api.poll()
+		# The poll may have sent a hello, whose welcome could arrive later in this frame.
+		_cut_if_offline(frame)
+
+
+func _cut_if_offline(frame: int) -> void:
+	if client and frame < offline_until and client._session.connection.link:
+		client._session.connection.link.end(ThrongError._unavailable("the test has cut it"))
 
 
 @rpc("any_peer", "reliable")
