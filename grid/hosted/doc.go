@@ -26,7 +26,7 @@
 //	I6  A match without handover or an approved guest ends instead. Any match ends with its last
 //	    seat.
 //	I7  A guest's reservation lasts only while its join is under way, unless its gateway dies.
-//	I8  A closed match reserves a seat only for a user who replaces an absent session of their own.
+//	I8  A closed match reserves a seat only for a user's session that replaces an absent one.
 //	I9  The settings belong to the match. Only a backend, or the host in its current term, changes
 //	    them, and each change raises the revision.
 //

@@ -30,6 +30,7 @@ var long = map[string]string{
 	"grid/account/codec_gen.go":              "generated: all codecs of the package",
 	"grid/authoritative/codec_gen.go":        "generated: all codecs of the package",
 	"grid/chat/codec_gen.go":                 "generated: all codecs of the package",
+	"grid/hosted/codec_gen.go":               "generated: all codecs of the package",
 	"grid/presence/codec_gen.go":             "generated: all codecs of the package",
 	"grid/wallet/codec_gen.go":               "generated: all codecs of the package",
 	"grid/group/codec_gen.go":                "generated: all codecs of the package",
