@@ -2,8 +2,9 @@
 // server, and a Handler advances the game once per tick.
 //
 //	Create   starts a match (backend only)
-//	Play     finds or creates a match through its lobby, and reserves seats (play.go, seats.go)
+//	Play     finds or creates a match through its lobby, and reserves seats (play.go, offer.go)
 //	Join     asks the handler to accept a player, and adds the session to the match's stream
+//	Watch    adds a spectator to the stream, of whom the handler never learns (watch.go)
 //	Signal   passes a string to the handler and returns its answer
 //	Get      returns the match's directory entry
 //
@@ -14,21 +15,36 @@
 //
 // A match runs in memory on the node that leads the slot of its stream, in a goroutine of that
 // node's Host (loop.go). Requests and data travel directly between nodes and bypass the Raft log
-// (send.go, receive.go). The slot stores a record of the match (state.go) with its host, its
-// directory entry and its latest checkpoint, if any (parts.go). The players are the presences on
-// the stream, and the loop reports their joins and leaves to the handler (players.go).
+// (route.go, send.go). The slot stores a record of the match (state.go) with its host, its
+// directory entry and its latest checkpoint, if any (parts.go).
 //
-// A handler's Rules can ask for more: calls that get an answer (calls.go), no ticks while nothing
-// happens (sleep.go), output that waits for a checkpoint (durable.go), and a callback after the end
-// (settle.go). The last two apply their writes once (journal.go).
+// # The parts of a loop
+//
+// Package roster holds the sessions and seats. Each part below owns its state, and has a file.
+//
+//	joins       decides on requests to join
+//	attendance  compares the roster with the stream, and reports joins, leaves and absences
+//	offer       tells the lobby which seats are free
+//	vacancy     ends a match that stays empty
+//	ticker      schedules the ticks, and skips them while nothing happens
+//	calls       answers each call once
+//	sharing     sends the shared state
+//	output      holds messages back until a durable match is saved
+//	keeper      stores checkpoints
+//	steps       applies a callback's writes once
+//	settler     runs the callback after the end
+//	code        knows the handler's version, and takes deploys
+//	lease       pauses the match without a lease, and hands it over
 //
 // # Leader changes
 //
 // The loop pauses as soon as its node's lease expires. The next leader finds the record
 // (takeover.go), claims it, and requests the current state from the previous host. If that host
 // does not respond, the match resumes from its checkpoint, or ends if it has none (resume.go).
+// Inputs that the previous host has not read go back to their players' nodes, and from there to the
+// next host (detour.go).
 //
-// A match whose handler is Pinned cannot move. Planned moves of its slot wait for it (pinned.go).
+// A match whose handler is Pinned cannot move. Planned moves of its slot wait for it.
 //
 // # Invariants
 //
@@ -48,10 +64,13 @@
 //	    an operator or a limit has discarded it.
 //	I13 The record that one call of Init produces is stored at most once, so an ended match
 //	    never resumes. A request that arrives after the end can create a new one with the same id.
+//	I14 A seat is held in the match's running time, so downtime never counts against it.
+//	I15 A spectator has no seat, and gets only what is for everyone.
 //
 // # Concurrency, failure and limits
 //
 // The slot's lock guards Matches. Records are immutable, so an update replaces the record. A Host
 // is safe for concurrent use. A handler error ends the match. Player data is lost when a connection
-// breaks, while no node runs the match, and when the input queue is full. See limits.go.
+// breaks, when its host fails, after detourMax without a host, and when the input queue is full.
+// See limits.go.
 package authoritative

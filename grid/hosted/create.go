@@ -24,7 +24,7 @@ import (
 //codec:generate request read=readCreate required=1
 type CreateRequest struct {
 	Limit    int    `codec:"size" sdk:"required"` // 1 to 256 players, including the host
-	Code     string // case and spaces do not count; empty for an unused one
+	Code     string // case, spaces and hyphens do not count; empty for an unused one
 	Label    string // text or JSON that listings show and search
 	Public   bool   // the match is listed
 	Handover bool   // a guest replaces a lost host; otherwise the match ends with its host
@@ -73,7 +73,7 @@ type startCommand struct {
 }
 
 func (g *gateway) create(ctx context.Context, c *grid.Caller, r *CreateRequest) (Listing, error) {
-	code, err := lobby.NormalCode(r.Code)
+	_, err := lobby.NormalCode(r.Code)
 	err = cmp.Or(c.CheckSession(), err)
 	if err != nil {
 		return Listing{}, err
@@ -84,6 +84,10 @@ func (g *gateway) create(ctx context.Context, c *grid.Caller, r *CreateRequest) 
 		return Listing{}, err
 	}
 	err = session.MayEnterHosted(ctx, g.Calls, c.User)
+	if err != nil {
+		return Listing{}, err
+	}
+	code, err := g.storedCode(ctx, r.Code)
 	if err != nil {
 		return Listing{}, err
 	}

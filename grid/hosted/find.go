@@ -33,7 +33,7 @@ func (l Listing) isOpen() bool { return !l.Closed && l.Players < l.Limit }
 //
 //codec:generate request read=readFind
 type FindRequest struct {
-	Code string `sdk:"required"` // case and spaces do not count
+	Code string `sdk:"required"` // case, spaces and hyphens do not count
 }
 
 // ListRequest asks for a page of the public hosted matches.
@@ -94,16 +94,23 @@ func inspectKey(ctx context.Context, calls grid.Calls, key []byte) (view, error)
 }
 
 func (g *gateway) find(ctx context.Context, c *grid.Caller, r *FindRequest) (Listing, error) {
-	code, err := lobby.NormalCode(r.Code)
-	if err != nil {
-		return Listing{}, err
-	}
 	var v view
-	err = lobby.Guess(&g.Services, c, func() (err error) {
-		v, err = inspectCode(ctx, g.Calls, code)
+	err := lobby.Guess(&g.Services, c, func() error {
+		code, err := g.storedCode(ctx, r.Code)
+		if err == nil {
+			v, err = inspectCode(ctx, g.Calls, code)
+		}
 		return err
 	})
 	return v.listing, err
+}
+
+// storedCode returns the form of a code under which its match is stored, or will be.
+func (g *gateway) storedCode(ctx context.Context, code string) (string, error) {
+	return lobby.StoredCode(&g.Services, code, func(form string) error {
+		_, err := inspectCode(ctx, g.Calls, form)
+		return err
+	})
 }
 
 // list searches the directory, which has only the labels, and reads the rest from the matches.

@@ -91,6 +91,26 @@ func TestOldCommandsSeeAnOrdinaryStream(t *testing.T) {
 	}
 }
 
+func TestCodeIsFoundHoweverItIsTyped(t *testing.T) {
+	for _, createdAt := range []uint64{7, 8} {
+		w := newWorld(t)
+		w.SetLevel(createdAt)
+		ann, bob := w.player("ann"), w.player("bob")
+		id := w.start(hosted.CreateRequest{Limit: 2, Code: "ab-12"}, ann)
+		w.SetLevel(8)
+		forms := []string{"AB-12", "ab - 12"}
+		if createdAt == 8 {
+			forms = append(forms, "ab12", "ａｂ－１２", "AB‑12", "ａｂー12")
+		}
+		for _, form := range forms {
+			found, err := do(w, bob, hosted.Find, &hosted.FindRequest{Code: form})
+			if err != nil || found.ID != id {
+				t.Errorf("%q from level %d: %v", form, createdAt, err)
+			}
+		}
+	}
+}
+
 func TestGuessesAreLimited(t *testing.T) {
 	w := newWorld(t)
 	ann, bob := w.player("ann"), w.player("bob")

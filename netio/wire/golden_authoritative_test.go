@@ -22,6 +22,7 @@ func (anybody) JoinAttempt(int64, *authoritative.Applicant) (bool, string, error
 func (anybody) Signal(_ int64, data string) (string, error) { return "got " + data, nil }
 func (anybody) Loop(int64, []authoritative.Input) error     { return nil }
 func (anybody) Terminate(int64) error                       { return nil }
+func (anybody) Rules() authoritative.Rules                  { return authoritative.Rules{MaxSpectators: 1} }
 
 // hosts is a match host that gives every match the same id.
 type hosts struct{ *authoritative.Host }
@@ -51,6 +52,8 @@ func authoritativeVectors(w *world) goldens {
 	w.ask(all, "match_join", "a player joins it", &w.bob, readOf(authoritative.KindJoin, grid.Leader, 83,
 		&authoritative.JoinRequest{ID: id, Metadata: map[string]string{"team": "red"}}),
 		names("id", "metadata"), names("stream", "label", "players"))
+	w.ask(all, "match_watch", "a spectator joins it", &w.alice, readOf(authoritative.KindWatch, grid.Leader, 101,
+		&authoritative.WatchRequest{ID: id}), names("id"), names("stream", "label", "players"))
 	return all
 }
 
@@ -64,5 +67,7 @@ func playVectors(w *world) goldens {
 		names("module", "code", "params", "party", "users", "except"), names("id", "code"))
 	w.push(all, "match_seated", "the members learn of it", authoritative.KindSeated,
 		names("stream", "match", "module", "code", "params"))
+	w.ask(all, "match_find_code", "the match that has a code", &w.bob, readOf(authoritative.KindFind, grid.Leader, 102,
+		&authoritative.FindRequest{Module: "arena", Code: "kj-4q"}), names("module", "code"), names("id", "code"))
 	return all
 }

@@ -10,7 +10,7 @@ import (
 
 // changed returns the field names of a message push.
 func changed() []string { return names("stream", "message") }
-func page() []string    { return names("first", "last", "messages") }
+func page() []string    { return names("first", "last", "messages", "change") }
 
 // roomVectors returns the test vectors for chat rooms.
 func roomVectors(w *world) goldens {
@@ -54,7 +54,7 @@ func roomVectors(w *world) goldens {
 			&chat.HistoryRequest{Key: lobby(), Limit: 1, Backward: true}), history, page())
 	w.ask(all, "chat_info", "which messages a room has, from any replica", &w.bob,
 		readOf(chat.KindInfo, grid.Stale, 24, &chat.InfoRequest{Key: lobby()}),
-		names("stream"), names("first", "last"))
+		names("stream"), names("first", "last", "change"))
 	w.ask(all, "chat_sent", "what a player has sent to all rooms", &w.server,
 		readOf(chat.KindSent, grid.Leader, 31, &walk.Request{User: w.alice.User}),
 		names("user", "cursor"), names("messages", "next"))

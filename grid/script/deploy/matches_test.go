@@ -186,14 +186,17 @@ func named(name any) string {
 		match_signal = function(_, _, _, state) return state, "%v" end }`, name)
 }
 
-func (n *node) versionOf(id grid.ID) uint64 {
+func (n *node) originOf(id grid.ID) authoritative.Origin {
 	for other, origin := range n.host.Origins {
 		if other == id {
-			return origin.Version()
+			return origin
 		}
 	}
-	return 0
+	n.Fatalf("the match does not run on node %d", n.number)
+	return authoritative.Origin{}
 }
+
+func (n *node) versionOf(id grid.ID) uint64 { return n.originOf(id).Version() }
 
 // TestMatchKeepsItsNumber checks the source of a match's writes, also if its files are deployed twice or rolled back.
 func TestMatchKeepsItsNumber(t *testing.T) {

@@ -14,7 +14,7 @@ sections:
 # sizes that no game reaches, and the defaults and ranges of configuration keys.
 internal: [
   durable/backup., durable/snapshot., durable/wal., grid.RequestsMax, grid/account.Rows,
-  grid/account.Secret, grid/authoritative/roster., grid/chat.Ahead, grid/core/bulk.Batch, grid/core/call.Transactions,
+  grid/account.Secret, grid/chat.Ahead, grid/core/bulk.Batch, grid/core/call.Transactions,
   grid/core/call.Workers, grid/core/rate., grid/core/slot., grid/core/telemetry.,
   grid/directory.PageBytes, grid/directory.Steps, grid/leaderboard.Attempts,
   grid/leaderboard.BoardMetadata, grid/leaderboard.Cursor, grid/leaderboard.PageRecords,
@@ -630,6 +630,7 @@ none:
   - grid/group.MetadataBytesMax
   - grid/chat.ContentBytesMax
   - grid/match.DataBytesMax
+  - grid/authoritative/roster.ArrivalMax
   - grid/authoritative.ParamsBytesMax
   - grid/authoritative.BroadcastBytesMax
   - grid/authoritative.InputsPerPlayerMax
