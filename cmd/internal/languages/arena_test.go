@@ -2,6 +2,7 @@ package languages_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -65,7 +66,9 @@ var arenaScenarios = map[string]func(*casino){
 				v.logIn()
 				v.play(duel)
 			}
-			bo.wantLog("away bo, away cy, back bo, back cy")
+			log := strings.Split(bo.takeLog(), ", ")
+			slices.Sort(log[:min(2, len(log))]) // they have gone away together
+			c.equal(strings.Join(log, ", "), "away bo, away cy, back bo, back cy")
 		}
 		c.stopFor(time.Hour, bo)
 		cy.staysOpenFor(sessionGrace + 10*time.Second)

@@ -44,7 +44,8 @@ var backend = grid.Caller{Server: true}
 // casino runs the durable game on a real host, in simulated time. Its node can crash at any write.
 type casino struct {
 	*testing.T
-	shards *slottest.Shards
+	shards  *slottest.Shards
+	visited grid.SlotSet // has the slots of the visitors' matches
 	// slotsOffset is how far the slots' clock is ahead of the test's, in µs.
 	slotsOffset int64
 	runtime     *script.Runtime
@@ -75,6 +76,7 @@ func inCasino(t *testing.T, language string, test func(*casino)) {
 		c := &casino{T: t, shards: slottest.New()}
 		c.slotsOffset = c.shards.Clock().Micros() - time.Now().UnixMicro()
 		c.load(language)
+		defer time.Sleep(time.Second) // esbuild leaves a goroutine that sleeps briefly
 		c.restart()
 		defer func() { c.node.host.Close(context.Background()) }()
 		c.ada = c.player("ada")

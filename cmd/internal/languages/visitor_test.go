@@ -78,6 +78,7 @@ func (v *visitor) try(r authoritative.PlayRequest) (code string, _ error) {
 		return "", err
 	}
 	v.match = seat.ID
+	v.c.visited.Add(grid.SlotOf(match.Key(seat.ID)))
 	_, err = call.Do(v.c.Context(), v.c.node.Client, v.Caller, authoritative.Join, &authoritative.JoinRequest{ID: seat.ID})
 	return seat.Code, err
 }
@@ -132,7 +133,7 @@ func (c *casino) tickSlots() { c.shards.Tick(c.slotsOffset + time.Now().UnixMicr
 func (c *casino) pass(d time.Duration) {
 	for ; d >= 0; d -= time.Second {
 		c.tickSlots()
-		c.node.host.Look(grid.EverySlot())
+		c.node.host.Look(&c.visited)
 		time.Sleep(max(min(d, time.Second), 100*time.Millisecond))
 		synctest.Wait()
 	}
@@ -155,10 +156,15 @@ func (v *visitor) isMatchOpen() bool {
 	return v.c.isRunning()
 }
 
-// wantLog checks the game's callbacks since the last check.
-func (v *visitor) wantLog(want string) {
+// takeLog returns the game's callbacks since the last call.
+func (v *visitor) takeLog() string {
 	v.c.Helper()
 	r, err := call.Do(v.c.Context(), v.c.node.Client, backend, authoritative.Signal, &authoritative.SignalRequest{ID: v.match})
 	v.c.must(err)
-	v.c.equal(r.Data, want)
+	return r.Data
+}
+
+func (v *visitor) wantLog(want string) {
+	v.c.Helper()
+	v.c.equal(v.takeLog(), want)
 }
