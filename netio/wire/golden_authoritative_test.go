@@ -53,7 +53,7 @@ func authoritativeVectors(w *world) goldens {
 		&authoritative.JoinRequest{ID: id, Metadata: map[string]string{"team": "red"}}),
 		names("id", "metadata"), names("stream", "label", "players"))
 	w.ask(all, "match_watch", "a spectator joins it", &w.alice, readOf(authoritative.KindWatch, grid.Leader, 101,
-		&authoritative.WatchRequest{ID: id}), names("id"), names("stream", "label", "players"))
+		&authoritative.WatchRequest{ID: id}), names("id", "code", "paced"), names("stream", "label", "players"))
 	return all
 }
 

@@ -70,8 +70,8 @@ func TestEndlessMatchKeepsItsCodeIfRestoreThrows(t *testing.T) {
 		if origin := one.originOf(id); !origin.IsStuck() || !strings.Contains(origin.Refusal, "no such state") {
 			one.Errorf("the operator is told %q", origin.Refusal)
 		}
-		if tries := strings.Count(one.log.String(), "no such state"); tries != 1 {
-			one.Errorf("the failure was logged %d times", tries)
+		if tries := strings.Count(one.log.String(), "level=ERROR"); tries != 1 {
+			one.Errorf("the failure was logged %d times:\n%s", tries, one.log.String())
 		}
 		one.reload(version("B"))
 		one.pass(3)

@@ -4181,7 +4181,7 @@ namespace Throng
 /// <summary>Creates a hosted match, with the caller's session as its host. Join the match by its id
         /// within 15 seconds.</summary>
 /// <param name="limit">1 to 256 players, including the host.</param>
-/// <param name="code">Case and spaces do not count; empty for an unused one.</param>
+/// <param name="code">Case, spaces and hyphens do not count; empty for an unused one.</param>
 /// <param name="label">Text or JSON that listings show and search.</param>
 /// <param name="public">The match is listed.</param>
 /// <param name="handover">A guest replaces a lost host; otherwise the match ends with its
@@ -4205,7 +4205,7 @@ namespace Throng
             }, HostedListing.Decode, "hosted", cancel);
 
 /// <summary>Looks up a hosted match by its code. Join the match by its id next.</summary>
-/// <param name="code">Case and spaces do not count.</param>
+/// <param name="code">Case, spaces and hyphens do not count.</param>
         public Task<HostedListing> FindAsync(string code, CancellationToken cancel = default) =>
             _sender.Send("hosted.find", 0x2502, Mode.Read, w =>
             {

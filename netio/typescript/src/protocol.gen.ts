@@ -1793,7 +1793,7 @@ function writeHostedApproveRequest(w: Writer, v: HostedApproveRequest): void {
 export interface HostedCreateRequest {
   /** 1 to 256 players, including the host. */
   limit: number;
-  /** Case and spaces do not count; empty for an unused one. */
+  /** Case, spaces and hyphens do not count; empty for an unused one. */
   code?: string;
   /** Text or JSON that listings show and search. */
   label?: string;
@@ -1822,7 +1822,7 @@ function writeHostedCreateRequest(w: Writer, v: HostedCreateRequest): void {
 
 /** Looks up a hosted match by its code. Join the match by its id next. */
 export interface HostedFindRequest {
-  /** Case and spaces do not count. */
+  /** Case, spaces and hyphens do not count. */
   code: string;
 }
 

@@ -5129,7 +5129,7 @@ class HostedOperations:
 	## [br][param limit]:
 ## 1 to 256 players, including the host.
 	## [br][param code]:
-## Case and spaces do not count; empty for an unused one.
+## Case, spaces and hyphens do not count; empty for an unused one.
 	## [br][param label]:
 ## Text or JSON that listings show and search.
 	## [br][param public]:
@@ -5184,7 +5184,7 @@ class HostedOperations:
 
 ## Looks up a hosted match by its code. Join the match by its id next.
 	## [br][param code]:
-## Case and spaces do not count.
+## Case, spaces and hyphens do not count.
 	func find(
 		code: String,
 		cancel: ThrongCancel = null,
