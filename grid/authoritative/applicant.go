@@ -5,7 +5,8 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// partyPlayer is a Player for other hosts. Clients must not learn the ids of other players' parties.
+// partyPlayer is a Player for other hosts. Clients must not learn the ids of other players'
+// parties.
 //
 //codec:generate append=appendPartyPlayer decode=readPartyPlayer
 type partyPlayer struct {

@@ -250,7 +250,8 @@ func (x *calls) sendAnswers(out *output, isBehind func(grid.SessionID) bool) {
 	}
 	var kept []match.DataEvent
 	for _, a := range x.answers {
-		if isBehind(a.Session) && counts[a.Session] <= named.CallsMax { // repeated calls must not pile up
+		// Repeated calls must not pile up.
+		if isBehind(a.Session) && counts[a.Session] <= named.CallsMax {
 			kept = append(kept, a)
 			continue
 		}

@@ -116,7 +116,8 @@ func (c *code) open() error {
 	l.handler = handler
 	if h, is := handler.(Ruled); is && !l.isOver() {
 		rules := h.Rules()
-		rules.Ends = rules.Ends || l.rules.Ends // if other code lacks it, the match becomes unsettled
+		// If other code lacks the callback, the match becomes unsettled.
+		rules.Ends = rules.Ends || l.rules.Ends
 		c.setRules(rules)
 	}
 	return nil

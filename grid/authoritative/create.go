@@ -26,7 +26,8 @@ func (l *loop) create(params []byte) error {
 	l.record.Label = s.Label
 	l.keeper.interval = s.Checkpoint
 	if l.rules.Durable {
-		l.keeper.interval = cmp.Or(l.keeper.interval, time.Second) // any interval makes it survive a restart
+		// Any interval makes it survive a restart.
+		l.keeper.interval = cmp.Or(l.keeper.interval, time.Second)
 	}
 	l.keeper.sent = l.record.Entry
 	l.deadline.created = l.host.Clock.Micros()

@@ -110,10 +110,11 @@ func (g gateway) join(ctx context.Context, c *grid.Caller, r *JoinRequest) (Join
 	return reply, err
 }
 
-// enter puts the caller's session on a match's stream, if no block prevents that and admit succeeds.
-// admit gets the session's party.
+// enter puts the caller's session on a match's stream, if no block prevents that and admit
+// succeeds. admit gets the session's party.
 func (g gateway) enter(
-	ctx context.Context, c *grid.Caller, id grid.ID, role roster.Role, admit func(party grid.ID) error,
+	ctx context.Context, c *grid.Caller, id grid.ID, role roster.Role,
+	admit func(party grid.ID) error,
 ) error {
 	key := match.Key(id)
 	r := session.TrackRequest{Key: string(key), Hidden: role == roster.Spectator}

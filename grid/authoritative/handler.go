@@ -49,8 +49,8 @@ type Rules struct {
 	Durable bool
 	// Ends means that the handler is an Ender (settle.go).
 	Ends bool
-	// Defined means that the handler follows package defined. A player then keeps the seat without a
-	// session for a while, and the match ends with its last player (vacancy.go).
+	// Defined means that the handler follows package defined. A player then keeps the seat without
+	// a session for a while, and the match ends with its last player (vacancy.go).
 	Defined bool
 
 	// EmptyTime is how long a match stays open without players, if HasEmptyTime is set.

@@ -130,7 +130,8 @@ func (j *joins) attempt(who *Applicant) ([]byte, error) {
 	}
 	l.roster.Expect(who.member(roster.Player, roster.Accepted), l.clock.running)
 	l.inbox.setSpectator(who.Session, false)
-	if who.paced || !hasJoined { // a paced session that joins again has lost its copy, as in a reload
+	// A paced session that joins again has lost its copy, as in a reload.
+	if who.paced || !hasJoined {
 		l.sharing.syncViewer(who.Session)
 	}
 	answer := j.reply(who, l.rules.Answers)

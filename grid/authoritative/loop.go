@@ -210,7 +210,8 @@ func (l *loop) serveInbox() {
 	l.joins.serveWaiting()
 }
 
-// workAsOwner ticks and saves as needed, and sets when to work next. It returns the time afterwards.
+// workAsOwner ticks and saves as needed, and sets when to work next. It returns the time
+// afterwards.
 func (l *loop) workAsOwner(now int64) int64 {
 	l.lease.lastHeld = now
 	l.clock.advanceTo(now)

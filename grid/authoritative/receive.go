@@ -13,9 +13,9 @@ import (
 // answer is the callback that completes a request to a host. It is called exactly once.
 type answer func(reply []byte, err error)
 
-// Take handles a message from a node's host. It neither blocks nor retains the message. If the sender
-// expects an answer, respond is called once and may retain the answer. For a one-way message,
-// respond must be nil.
+// Take handles a message from a node's host. It neither blocks nor retains the message. If the
+// sender expects an answer, respond is called once and may retain the answer. For a one-way
+// message, respond must be nil.
 func (h *Host) Take(from uint32, message []byte, respond func([]byte)) {
 	if respond == nil {
 		if len(message) > 0 && (message[0] == tellData || message[0] == tellReturned) {

@@ -30,13 +30,13 @@ const (
 	askParts          // returns SharedParts as JSON
 	askCreateIn       // like askCreate, followed by the key of the match's lobby
 	askSeats          // reserves seats; carries the users' IDs
-	askAdmit          // like askSeats, if the handler accepts one of the users; carries an admission
+	askAdmit          // like askSeats, if the handler accepts a user; carries an admission
 	askStop           // ends the match for an operator
 	askJoined         // waits until the handler has seen a session join, and returns its error
 	askSettle         // runs Ended again for an operator
 	askDiscard        // deletes an unsettled match
 	tellReturned      // inputs whose match does not run on the sender
-	askRecall         // carries a slot, and whether it has moved; follows the inputs that it returns
+	askRecall         // carries a slot, and whether it has moved; returns its inputs first
 	askDeliver        // carries a slot and its inputs, and succeeds only on its leader
 	askWatch          // like askJoin for a spectator, followed by the code
 )

@@ -91,8 +91,8 @@ func (x *settler) newEndedStep() *step {
 	return x.l.steps.newStep(callback{kind: endedCallback, text: x.endReason()})
 }
 
-// saveLastState reports whether the saved state is current. If not, the handler's state cannot be saved,
-// and an earlier one has to do if Ended must run again.
+// saveLastState reports whether the saved state is current. If not, the handler's state cannot be
+// saved, and an earlier one has to do if Ended must run again.
 func (x *settler) saveLastState() bool {
 	l := x.l
 	if l.handler == nil {

@@ -191,7 +191,8 @@ func (x *steps) try(s *step, before []byte) (answer string, err error) {
 	}
 	runner := job.Runner{Calls: l.host.slots().(job.Calls), Clock: l.host.Clock}
 	var result error
-	err = runner.Run(l.host.ctx, journal, l.code.current().Version, func(ctx context.Context) error {
+	version := l.code.current().Version
+	err = runner.Run(l.host.ctx, journal, version, func(ctx context.Context) error {
 		x.surroundings = &Step{Context: ctx, Now: time.UnixMicro(s.at)}
 		copy(x.surroundings.Seed[:], s.seed)
 		defer func() { x.surroundings = nil }()

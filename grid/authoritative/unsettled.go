@@ -80,8 +80,9 @@ func (x *settler) keepUnsettled(s *step) {
 
 func (x *settler) describeUnsettled(s *step) {
 	l := x.l
-	x.unsettled.Store(&Unsettled{ID: l.record.ID, Module: l.record.Module, Version: l.code.savedBy.Version,
-		Reason: x.endReason(), EndedAt: time.UnixMicro(s.at), Error: s.failure})
+	x.unsettled.Store(&Unsettled{ID: l.record.ID, Module: l.record.Module,
+		Version: l.code.savedBy.Version,
+		Reason:  x.endReason(), EndedAt: time.UnixMicro(s.at), Error: s.failure})
 }
 
 // awaitOperator serves the requests about a match that has ended, for up to the given time. It

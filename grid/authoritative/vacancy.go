@@ -110,8 +110,7 @@ func (v *vacancy) noteJoined() {
 func (v *vacancy) check() {
 	l := v.l
 	v.due = math.MaxInt64
-	awaitsReopening := l.roster.Playing() == 0 && isFromStartup(l.record.ID) && l.host.isGameClosed()
-	if l.roster.Playing() > 0 || awaitsReopening {
+	if l.roster.Playing() > 0 || v.awaitsReopening() {
 		v.isEmpty = false
 		v.isEvicted = false
 		v.leaveWaitingList()
@@ -134,6 +133,11 @@ func (v *vacancy) check() {
 		}
 		l.endErr = ErrOver
 	}
+}
+
+// awaitsReopening reports whether the game is closed, and its startup code has made the match.
+func (v *vacancy) awaitsReopening() bool {
+	return isFromStartup(v.l.record.ID) && v.l.host.isGameClosed()
 }
 
 // awaitsPlayer reports whether a match whose time is up must stay for somebody.

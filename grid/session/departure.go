@@ -27,7 +27,8 @@ func DepartureOf(
 ) (d Departure, err error) {
 	if calls.AtLevel(departureLevel) {
 		return call.Reply[Departure](
-			calls.Query(ctx, grid.SlotOf(user[:]), kindDeparture, LeaveCommand(user, id, string(key))))
+			calls.Query(ctx, grid.SlotOf(user[:]), kindDeparture,
+				LeaveCommand(user, id, string(key))))
 	}
 	d.Ended, err = HasEnded(ctx, calls, user, id)
 	if err != nil || d.Ended {

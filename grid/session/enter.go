@@ -38,7 +38,8 @@ func EnterIf(
 		func(grid.ID) error { return admit() })
 }
 
-// EnterWithParty is like EnterIf, and gives admit the party that the session has joined last, or zero.
+// EnterWithParty is like EnterIf, and gives admit the party that the session has joined last, or
+// zero.
 func EnterWithParty(
 	ctx context.Context, s grid.Services, c *grid.Caller, r *TrackRequest,
 	admit func(party grid.ID) error,

@@ -202,9 +202,11 @@ func TestMistakesInAGoDefinition(t *testing.T) {
 		"TickRate must":      golang.Serve(nil, "g", golang.Definition[tableState]{State: start, TickRate: 61}),
 		"MaxPlayers must":    golang.Serve(nil, "g", golang.Definition[tableState]{State: start, MaxPlayers: -1}),
 		"MaxSpectators must": golang.Serve(nil, "g", golang.Definition[tableState]{State: start, MaxSpectators: -1}),
-		"MatchBy must":       golang.Serve(nil, "g", golang.Definition[tableState]{State: start, MatchBy: []string{""}}),
-		"EmptyTime must":     golang.Serve(nil, "g", golang.Definition[tableState]{State: start, EmptyTime: new(-time.Second)}),
-		"Checkpoint, in s":   golang.DefineMatch(nil, "g", golang.Definition[tableState]{State: start, Checkpoint: 1}),
+		"MatchBy must": golang.Serve(nil, "g",
+			golang.Definition[tableState]{State: start, MatchBy: []string{""}}),
+		"EmptyTime must": golang.Serve(nil, "g",
+			golang.Definition[tableState]{State: start, EmptyTime: new(-time.Second)}),
+		"Checkpoint, in s": golang.DefineMatch(nil, "g", golang.Definition[tableState]{State: start, Checkpoint: 1}),
 		"card.suit would not be saved": golang.Serve(nil, "g", golang.Definition[hidden]{
 			State: func(map[string]any) *hidden { return &hidden{map[string][]*card{"a": {{suit: 1}}}} }}),
 	} {

@@ -79,7 +79,8 @@ func (v *visitor) try(r authoritative.PlayRequest) (code string, _ error) {
 	}
 	v.match = seat.ID
 	v.c.visited.Add(grid.SlotOf(match.Key(seat.ID)))
-	_, err = call.Do(v.c.Context(), v.c.node.Client, v.Caller, authoritative.Join, &authoritative.JoinRequest{ID: seat.ID})
+	_, err = call.Do(v.c.Context(), v.c.node.Client, v.Caller, authoritative.Join,
+		&authoritative.JoinRequest{ID: seat.ID})
 	return seat.Code, err
 }
 
@@ -159,7 +160,8 @@ func (v *visitor) isMatchOpen() bool {
 // takeLog returns the game's callbacks since the last call.
 func (v *visitor) takeLog() string {
 	v.c.Helper()
-	r, err := call.Do(v.c.Context(), v.c.node.Client, backend, authoritative.Signal, &authoritative.SignalRequest{ID: v.match})
+	r, err := call.Do(v.c.Context(), v.c.node.Client, backend, authoritative.Signal,
+		&authoritative.SignalRequest{ID: v.match})
 	v.c.must(err)
 	return r.Data
 }

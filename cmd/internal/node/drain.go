@@ -55,8 +55,8 @@ func (n *Node) drain(ctx context.Context) {
 	var background sync.WaitGroup // work that other nodes take on from here
 	background.Go(func() { n.stores.Drain(ctx) })
 	if len(scriptCluster{Node: n}.Live()) < 2 && n.matches.Stats().Running > 0 {
-		// No other node takes these matches, so those that cannot resume end while their players can
-		// still be told. Running functions may need them, and finish first.
+		// No other node takes these matches, so those that cannot resume end while their players
+		// can still be told. Running functions may need them, and finish first.
 		requests, cancel := context.WithTimeout(ctx, callWaitMax)
 		defer cancel()
 		n.edge.AwaitRequests(requests)

@@ -70,7 +70,8 @@ func (n *Node) outdatedMatches() outdatedReport {
 			if len(r.Stuck) < matchesNamedMax {
 				r.Stuck = append(r.Stuck, named)
 			}
-		case authoritative.IsFromStartup(id) && !origin.TakesDeploys && len(r.Startup) < matchesNamedMax:
+		case origin.TakesDeploys:
+		case authoritative.IsFromStartup(id) && len(r.Startup) < matchesNamedMax:
 			r.Startup = append(r.Startup, named)
 		}
 	}

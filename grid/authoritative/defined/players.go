@@ -31,8 +31,8 @@ type Presence struct {
 // SavedPlayer is a player in a State.
 type SavedPlayer struct {
 	Player
-	// Format 7 keeps the seat here instead of in the roster, and a match can go back to it until the
-	// upgrade is finalised.
+	// Format 7 keeps the seat here instead of in the roster, and a match can go back to it until
+	// the upgrade is finalised.
 	Session grid.SessionID
 	// LeavesAt is the match's time at which a player without a session leaves, or kicked, or 0.
 	LeavesAt int64

@@ -16,7 +16,7 @@
 //
 // # Invariants
 //
-//	I1  A user has a seat exactly if a player's session of it is present, or the seat has a deadline.
+//	I1  A user has a seat exactly if it is present as a player, or the seat has a deadline.
 //	I2  Deadlines pass only in Expire, so a repeated callback sees the same roster.
 //	I3  A spectator changes neither the seats nor the Version.
 //	I4  A clone does not change with its original.

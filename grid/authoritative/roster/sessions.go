@@ -7,9 +7,9 @@ import (
 	"github.com/thronggrid/throng/grid/session"
 )
 
-// Expect records a request to join, and the handler's acceptance if m.State is Accepted. An accepted
-// player gets a reserved seat. A session that is present in the same role stays so. It may be
-// leaving and joining again, so it is Expected once it has left.
+// Expect records a request to join, and the handler's acceptance if m.State is Accepted. An
+// accepted player gets a reserved seat. A session that is present in the same role stays so. It may
+// be leaving and joining again, so it is Expected once it has left.
 func (r *Roster) Expect(m Member, now int64) {
 	next := Member{Session: m.Session, User: m.User, Name: m.Name, Role: m.Role, State: m.State}
 	if old := r.members[m.Session]; old != nil && old.State == Present && old.Role == m.Role {

@@ -82,7 +82,8 @@ func CheckMatchBy(field string, names []string) error {
 
 func (d Definition) readSpectators(r *authoritative.Rules) (err error) {
 	name := d.Names.MaxSpectators
-	r.MaxSpectators, err = WholeNumber(name, d.Fields.Table.Field(name), 0, authoritative.SpectatorsMax)
+	v := d.Fields.Table.Field(name)
+	r.MaxSpectators, err = WholeNumber(name, v, 0, authoritative.SpectatorsMax)
 	return err
 }
 
