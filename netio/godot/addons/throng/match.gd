@@ -55,7 +55,6 @@ var _movable := false # joined through play, so the server may move a player who
 var _may_host := false
 var _has_peer := false
 @warning_ignore_restore("unused_private_class_variable")
-var _host_mark := ""
 var _hosting: _Hosting # null unless the match is a room
 var _farewells := _Farewells.new()
 var _is_leaving := false
@@ -137,12 +136,6 @@ func smooth(path: Array, turn := 0.0, snap := INF) -> float:
 	return value if value is float else 0.0
 
 
-## Changes the status that the other members see. The status of a [ThrongPeer]'s host starts with
-## "[lb]host[rb]".
-func set_status(status: String, cancel: ThrongCancel = null) -> ThrongResult:
-	return await super(_host_mark + status, cancel)
-
-
 static func _encode(name: String, data: Variant) -> _Writer:
 	var converter := _Json.new()
 	var value: Variant = converter.plain(data, _DEPTH_MAX)
@@ -152,13 +145,6 @@ static func _encode(name: String, data: Variant) -> _Writer:
 	else:
 		w.any([name, value])
 	return w
-
-
-func _set_host_mark(mark: String) -> void:
-	var status := _status.trim_prefix(_host_mark)
-	_host_mark = mark
-	await set_status(status)
-	_outdate()
 
 
 func _is_online() -> bool:
@@ -182,7 +168,7 @@ func _send_to_peer(session: String, batch: PackedByteArray) -> bool:
 
 
 func _free_seat(session: String) -> void:
-	if _hosting and _roster.by_session.has(session):
+	if _roster.by_session.has(session):
 		_hosting.free_seat(session)
 
 
