@@ -101,7 +101,7 @@ export class Room extends Stream<RoomEvents> {
         const page = await this.read(from);
         if (epoch !== this.session.epoch) continue;
         if (unchecked && log.rolledBack(page)) await this.rewind(log, page.last);
-        else for (const message of log.addPage(from, page)) this.change(message);
+        else for (const message of log.addPage(from, page)) this.reportEdit(message);
         if (page.last >= from || !this.drain(log) || log.stale || !log.behind || log.from !== from) continue;
       } catch (cause) {
         const error = toError(cause);
@@ -142,7 +142,7 @@ export class Room extends Stream<RoomEvents> {
     this.emit("reset", log.position.seq);
   }
 
-  private change(message: ChatMessage): void {
+  private reportEdit(message: ChatMessage): void {
     if (this.noteRevision(message)) this.emit("change", message);
   }
 
@@ -181,7 +181,7 @@ export class Room extends Stream<RoomEvents> {
         const { message } = push.body;
         if (message.revision === log.changes + 1) log.changes++;
         if (message.seq > log.position.seq) log.add(message);
-        else this.change(message);
+        else this.reportEdit(message);
         break;
       }
       default:
