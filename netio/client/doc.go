@@ -18,7 +18,8 @@
 //
 //	boards     Submit, Page, Around, Owners; for backends, CreateBoard (grid/leaderboard)
 //	chat       Join, then Room.Next and Room.Send; Client.Room without joining (grid/chat)
-//	matches    Play, then Match.Call, Match.SendMessage and Match.Next (grid/authoritative)
+//	matches    Play, then Match.Call, Match.SendMessage and Match.Next; Watch, by id or code,
+//	           for a spectator, who only reads (grid/authoritative)
 //	parties    CreateParty, JoinParty, then Party.Next and Party.Send (grid/party)
 //	players    Users, UpdateProfile, Wallet, FindAccount, DeleteAccount; for backends,
 //	           UpdateWallets, Ledger, Ban, Unban, Shadow (grid/profile, grid/wallet, grid/account)

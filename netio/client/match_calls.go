@@ -64,6 +64,9 @@ type matchCall struct {
 // RetryFor. Such an error has Unknown set if the call was sent. At most 32 calls may wait, each of
 // up to 16,000 bytes.
 func (m *Match) Call(ctx context.Context, name string, value any) (named.Message, error) {
+	if err := m.checkPlayer("make calls"); err != nil {
+		return named.Message{}, err
+	}
 	k, err := newMatchCall(ctx, name, value)
 	if err != nil {
 		return named.Message{}, err

@@ -85,6 +85,9 @@ func (c *Client) GetMatch(ctx context.Context, id grid.ID) (directory.Entry, err
 // to the handler. Delivery is at most once: if the connection ends before the reply, the error is
 // UNAVAILABLE with Unknown set.
 func (m *Match) Send(ctx context.Context, code int64, data []byte, to ...grid.SessionID) error {
+	if err := m.checkPlayer("send"); err != nil {
+		return err
+	}
 	if to != nil {
 		return m.SendTo(ctx, to, code, data)
 	}
@@ -94,6 +97,9 @@ func (m *Match) Send(ctx context.Context, code int64, data []byte, to ...grid.Se
 
 // SendTo is like Send, but an empty or nil list reaches nobody.
 func (m *Match) SendTo(ctx context.Context, to []grid.SessionID, code int64, data []byte) error {
+	if err := m.checkPlayer("send"); err != nil {
+		return err
+	}
 	if len(to) == 0 && match.SortOfKey(m.key) != match.Authoritative {
 		return nil // in the protocol, an empty list means everyone
 	}

@@ -53,7 +53,7 @@ func (c *Client) ReserveSeats(
 	return do(ctx, c, &authoritative.Play, &r)
 }
 
-// Code returns the code with which others join, in upper case, if Play has found the match by one.
+// Code returns the code with which others join, in upper case, if the match was found by one.
 func (m *Match) Code() string { return m.code }
 
 func (c *Client) play(
@@ -70,6 +70,7 @@ func (c *Client) play(
 		if err != nil {
 			return nil, err
 		}
+		c.stopWatching(seat.ID)
 		m, err := c.joinMatch(ctx,
 			authoritative.JoinRequest{ID: seat.ID, Metadata: o.Options, Movable: true})
 		if fault.CodeOf(err) == fault.AlreadyExists {

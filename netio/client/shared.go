@@ -40,7 +40,8 @@ func (m *Match) Shared() share.Copy {
 
 // onJoinReply prepares the match's calls and shared state. The caller holds mu.
 func (s *Stream) onJoinReply(k *call) {
-	if k.err != nil || k.kind != authoritative.Join.Kind {
+	entersMatch := k.kind == authoritative.Join.Kind || k.kind == authoritative.Watch.Kind
+	if k.err != nil || !entersMatch {
 		return
 	}
 	r, err := authoritative.Join.Decode(new(pack.NewCursor(k.reply)))

@@ -24,6 +24,8 @@ type Stream struct {
 	party   bool          // set for parties, which are not rejoined automatically
 	enter   func() *call  // builds the join request; nil for the default
 
+	spectator bool // the session watches a match, and has no seat
+
 	joining  <-chan struct{} // closed if the caller cancels the join
 	restored bool            // the session was on the stream before a restart
 
@@ -269,6 +271,9 @@ func (s *Stream) signal() {
 
 // SetStatus changes the status of the session on this stream.
 func (s *Stream) SetStatus(ctx context.Context, status string) error {
+	if err := s.checkPlayer("set a status"); err != nil {
+		return err
+	}
 	if s.hidden {
 		return fault.New(fault.FailedPrecondition,
 			"a follower cannot set a status: use TrackStatus to set your own")
