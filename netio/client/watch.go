@@ -24,7 +24,8 @@ type WatchTarget struct {
 func (c *Client) Watch(ctx context.Context, target WatchTarget) (*Match, error) {
 	hasID := target.ID != grid.ID{}
 	hasModule := target.Module != ""
-	if hasID == hasModule {
+	isCodeMissing := hasModule && target.Code == ""
+	if hasID == hasModule || isCodeMissing {
 		return nil, fault.New(fault.InvalidArgument,
 			"Watch needs either an ID, or a Module and a Code")
 	}
