@@ -3,11 +3,11 @@ import { toWebSocket } from "./dialer.ts";
 import { invalid, ThrongError } from "./errors.ts";
 import { credentialOf, pathOf, type Identity, type Tokens } from "./login.ts";
 import { Match, matchType, namedMatchId, type MatchOf, type MatchOptions, type PlayOptions } from "./match.ts";
-import type { AnyEvents, AnyMessages, MessageTypes } from "./match.ts";
+import type { AnyEvents, AnyMessages, MessageTypes, WatchTarget } from "./match.ts";
 import type { Ticket } from "./matchmaker.ts";
 import type { CallOptions } from "./operation.ts";
 import { Party, type PartySettings } from "./party.ts";
-import { play } from "./play.ts";
+import { play, watch } from "./play.ts";
 import { readMe, updateProfile, withProfiles, type Me, type ProfileChanges, type WithProfile } from "./profiles.ts";
 import { Operations } from "./protocol.gen.ts";
 import type { FriendEntry, FriendState, GroupStanding, MatchmakerMatched, StorageWritten } from "./protocol.gen.ts";
@@ -201,6 +201,14 @@ export class Client extends Operations {
    */
   play<H = object>(name: string, options?: PlayOptions): Promise<MatchOf<H>> {
     return play(this.core, name, options) as Promise<MatchOf<H>>;
+  }
+
+  /**
+   * Watches an authoritative match whose definition has `maxSpectators`. A spectator gets the result of `share` and the
+   * messages for everyone, and the players do not see it. H is as for play.
+   */
+  watch<H = object>(target: WatchTarget, options?: Pick<CallOptions, "signal">): Promise<MatchOf<H>> {
+    return watch(this.core, target, options) as Promise<MatchOf<H>>;
   }
 
   /** Creates a relayed match, in which the server only forwards data. Players who give the same name share a match. */

@@ -5,6 +5,7 @@ export { ThrongError } from "./errors.ts";
 export type { Position } from "./history.ts";
 export type { GameCenterProof, Identity, LoginOptions, Tokens } from "./login.ts";
 export type { Match, MatchEvents, MatchOf, MatchOptions, MessageTypes, PlayOptions, SharedEvents } from "./match.ts";
+export type { WatchTarget } from "./match.ts";
 export type { Ticket } from "./matchmaker.ts";
 export type { CallOptions } from "./operation.ts";
 export type { Party, PartyEvents, PartySettings } from "./party.ts";

@@ -37,6 +37,9 @@ export interface PlayOptions extends JoinOptions {
   options?: Record<string, string>;
 }
 
+/** The match for Client.watch. A match that has a code requires it, also with the id. */
+export type WatchTarget = { id: string; code?: string; module?: never } | { module: string; code: string; id?: never };
+
 /** The arguments of each message that a player can send, after its name. */
 export type MessageTypes = Record<string, unknown[]>;
 export type AnyMessages = Record<string, [data?: unknown]>;
@@ -180,7 +183,7 @@ export class Match<S = object, M extends MessageTypes = AnyMessages, E = AnyEven
 > {
   /** An authoritative match's label when this player joined. */
   label = "";
-  /** The code with which others join, in upper case. It is empty unless play has found the match by a code. */
+  /** The code with which others join, in upper case. It is empty unless the match was found by a code. */
   code = "";
   /** @internal */
   readonly realTime = true;
@@ -192,16 +195,26 @@ export class Match<S = object, M extends MessageTypes = AnyMessages, E = AnyEven
    * @internal
    */
   movable?: true;
+  /**
+   * Set for a spectator, who needs the code again whenever its session has to enter the match.
+   * @internal
+   */
+  watching?: { code?: string };
 
   private readonly named = new WeakMap<MatchDataEvent, Named>();
   private shares = false;
-  private readonly replica = new Replica<S>((data) => this.shares && this.send(OP_BINARY, data));
+  private readonly replica = new Replica<S>((data) => this.shares && super.send(OP_BINARY, data));
   private readonly arrived = new Alarm();
   private readonly calls = new Calls(this.session.connection.requests, (data) => this.send(OP_CALL, data));
 
   /** The parts that the match shares with this player. They are frozen, and a change replaces only its own branch. */
   get shared(): Readonly<S> {
     return this.replica.state;
+  }
+
+  /** True if the match comes from Client.watch. `send`, `call` and `setStatus` then fail with FAILED_PRECONDITION. */
+  get isSpectator(): boolean {
+    return this.watching !== undefined;
   }
 
   /** The milliseconds that a recent ping took. */
@@ -222,6 +235,7 @@ export class Match<S = object, M extends MessageTypes = AnyMessages, E = AnyEven
   override send<K extends keyof M & string>(name: K, ...data: M[K]): boolean;
   override send(opCode: Int64, data?: Uint8Array | Json, to?: readonly string[]): boolean;
   override send(kind: string | Int64, ...[data, ...recipients]: unknown[]): boolean {
+    this.checkPlayer("send");
     if (typeof kind === "string") return super.send(OP_NAMED, encodeNamed(kind, data));
     return super.send(kind, data as Json, ...(recipients as [string[]?]));
   }
@@ -237,8 +251,18 @@ export class Match<S = object, M extends MessageTypes = AnyMessages, E = AnyEven
   call<K extends keyof M & string>(name: K, ...rest: CallArguments<M[K]>): Promise<A[K & keyof A]>;
   async call(name: string, ...[data, options]: unknown[]): Promise<unknown> {
     this.checkOpen();
+    this.checkPlayer("make calls");
     if (options !== undefined) checkNames(options, "signal");
     return this.calls.add(name, encodeNamed(name, data), (options as CallOptions | undefined)?.signal);
+  }
+
+  override async setStatus(status: string, options?: CallOptions): Promise<void> {
+    this.checkPlayer("set a status");
+    await super.setStatus(status, options);
+  }
+
+  private checkPlayer(action: string): void {
+    if (this.watching) throw new ThrongError("FAILED_PRECONDITION", `a spectator cannot ${action}`);
   }
 
   /** Adds a listener for the handler's messages with one name. Up to 1,024 messages wait for their listeners. */
@@ -310,8 +334,10 @@ export class Match<S = object, M extends MessageTypes = AnyMessages, E = AnyEven
   protected override async enter(): Promise<void> {
     if (matchType(this.id) !== "authoritative") return void (await super.enter());
     const { metadata } = this.options as MatchOptions;
-    const request = { id: this.id, metadata, paced: true, movable: this.movable };
-    const reply = await this.session.internal.match.join(request, this.own);
+    const { match } = this.session.internal;
+    const reply = await (this.watching
+      ? match.watch({ id: this.id, code: this.watching.code, paced: true }, this.own)
+      : match.join({ id: this.id, metadata, paced: true, movable: this.movable }, this.own));
     this.label = reply.label;
     this.shares = reply.shares;
     this.replica.paced = reply.paced;

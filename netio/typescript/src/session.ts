@@ -130,8 +130,10 @@ export class Session {
     const asking = [...this.streams]
       .filter(([id, s]) => isParty(id) && !s.opened && !unclaimed.has(id))
       .map(([id]) => id);
-    const streams = [...new Set([...this.streams.keys(), ...unclaimed.keys()])];
-    const [leaving, tickets] = [[...pending.keys(), ...asking], this.matchmaker.tickets];
+    // It also stops watching, because a game joins the restored matches, which would take a seat.
+    const watched = [...this.streams].filter(([, s]) => (s as { isSpectator?: boolean }).isSpectator).map(([id]) => id);
+    const streams = [...new Set([...this.streams.keys(), ...unclaimed.keys()])].filter((id) => !watched.includes(id));
+    const [leaving, tickets] = [[...pending.keys(), ...asking, ...watched], this.matchmaker.tickets];
     return welcome && { session: welcome.sessionId, resume: [...welcome.resume], streams, leaving, tickets };
   }
 

@@ -73,6 +73,7 @@ class Player {
   tokens = () => `${this.client.tokens.token} ${this.client.tokens.refreshToken}`;
   restored = () => `${this.client.restored.matches} ${this.client.restored.parties}`;
   code = () => this.joined.match.code;
+  spectating = () => this.joined.match.isSpectator;
   close = () => this.client.close();
   abort = () => this.calls.abort();
   link = (provider, secret) => this.client.link(identity(provider, secret));
@@ -161,13 +162,16 @@ class Player {
       playSeated: () => client.play(name, this.seats),
       playExisting: () => client.play(name, { code: option, create: false }),
       playNew: () => client.play(name, { newCode: true }),
+      playMode: () => client.play(name, { options: { mode: option } }),
+      watch: () => client.watch({ id: name, code: option || undefined }),
+      watchCode: () => client.watch({ module: name, code: option }),
       partyPlayNew: () => this.joined.party.play(name, { newCode: true }),
       partyPlay: () => this.joined.party.play(name, { code: option || undefined }),
       named: () => client.createMatch({ name }),
       party: () => (name ? client.joinParty(name, { signal }) : client.createParty({ open: option === "open" })),
       turn: () => client.joinTurnMatch(name),
     }[kind]();
-    kind = /play/i.test(kind) ? "match" : ({ direct: "room", group: "room", named: "match" }[kind] ?? kind);
+    kind = /play|watch/i.test(kind) ? "match" : ({ direct: "room", group: "room", named: "match" }[kind] ?? kind);
     // The members come from the events, so that the suite checks those too.
     const members = new Map(stream.members.map((m) => [m.session, m.user]));
     stream.on("join", (m) => members.set(m.session, m.user));
