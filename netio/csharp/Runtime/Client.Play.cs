@@ -7,7 +7,7 @@ using System.Threading.Tasks;
 
 namespace Throng
 {
-    // This part of Client finds or creates authoritative matches.
+    // This part of Client finds, creates and watches authoritative matches.
     public sealed partial class Client
     {
         // A match can end, fill up or refuse the player before the join.
@@ -36,6 +36,36 @@ namespace Throng
         public Task<Match> PlayNewCodeAsync(string name, IReadOnlyDictionary<string, string>? options = null,
             CancellationToken cancel = default) =>
             Play(name, null, Creation.NewCode, options, null, cancel);
+
+        /// <summary>
+        /// Watches an authoritative match whose definition admits spectators. A spectator gets the parts and the
+        /// messages that are for everyone, and the players do not see it.
+        /// </summary>
+        /// <param name="id">The match's id.</param>
+        /// <param name="code">Required if the match has a code.</param>
+        /// <param name="cancel">Stops the call.</param>
+        public Task<Match> WatchAsync(Guid id, string? code = null, CancellationToken cancel = default) =>
+            Loop.Run(async () =>
+            {
+                if (!global::Throng.Match.IsAuthoritative(id))
+                    throw ThrongException.Invalid("only an authoritative match has spectators");
+                // After the server's refusal, the client would leave, and so give up the seat from before a restart.
+                if (Departures.Unclaimed.TryGetValue(StreamId.Match(id), out var earlier) && earlier.Present)
+                    throw new ThrongException(ErrorCode.FailedPrecondition, "the player has a seat in this match")
+                    { Reason = Reasons.MatchHasSeat };
+                var match = new Match(this, id, new() { Hidden = true }) { IsSpectator = true, WatchCode = code };
+                return await Open(match, cancel);
+            });
+
+        /// <summary>Watches the match of a handler that has this code.</summary>
+        public Task<Match> WatchAsync(string name, string code, CancellationToken cancel = default) =>
+            Loop.Run(async () =>
+            {
+                var found = await Match.FindCodeAsync(name, code, cancel);
+                var match = await WatchAsync(found.Id, found.Code, cancel);
+                match.Code = found.Code ?? "";
+                return match;
+            });
 
         internal enum Creation { IfNeeded, Never, NewCode }
 
@@ -70,7 +100,9 @@ namespace Throng
         private Task<Match> TakeSeat(Guid id, IReadOnlyDictionary<string, string>? options, CancellationToken cancel)
         {
             Streams.TryGetValue(StreamId.Match(id), out var joined);
-            if (joined is Match known) return known.Opening ?? Task.FromResult(known);
+            // The join waits for this leave.
+            if (joined is Match { IsSpectator: true }) _ = joined.LeaveAsync();
+            else if (joined is Match known) return known.Opening ?? Task.FromResult(known);
             var match = new Match(this, id, new() { Metadata = options }) { Movable = true };
             return match.Opening = Open(match, cancel);
         }

@@ -104,9 +104,13 @@ namespace Throng
         public Task SetStatusAsync(string status, CancellationToken cancel = default) => Loop.Run(async () =>
         {
             CheckOpen();
+            CheckPlayer("set a status");
             await Client.Presence.EnterAsync(Stream, status, Options.Hidden, cancel);
             _status = status;
         });
+
+        /// <summary>Throws if this session only watches a match.</summary>
+        private protected virtual void CheckPlayer(string action) { }
 
         /// <summary>Leaves the stream, after the messages that are still being sent.</summary>
         public Task LeaveAsync() => Loop.Run(() =>

@@ -60,6 +60,7 @@ namespace Throng
             Loop.Run(async () =>
             {
                 CheckOpen();
+                CheckPlayer("make calls");
                 return await Calls.Add(name, Encode(name, data), cancel);
             });
 

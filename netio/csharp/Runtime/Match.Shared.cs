@@ -127,14 +127,14 @@ namespace Throng
         /// <summary>Asks for frames. After a mere silence, the copy is still good, so a report is enough.</summary>
         private bool Ask()
         {
-            if (!_paced) return Send(OpBinary, Array.Empty<byte>());
+            if (!_paced) return Post(OpBinary, Array.Empty<byte>());
             var intact = _trustUntil != 0;
-            return intact ? Report() : Send(OpBinary, AskWhole);
+            return intact ? Report() : Post(OpBinary, AskWhole);
         }
 
         private bool Report()
         {
-            var sent = Send(OpBinary, _pieces.Report());
+            var sent = Post(OpBinary, _pieces.Report());
             if (sent) _pieces.Reported();
             return sent;
         }

@@ -41,6 +41,13 @@ namespace Throng
         /// </summary>
         public bool Send(long opCode, ReadOnlySpan<byte> data = default, IReadOnlyList<ulong>? to = null)
         {
+            CheckPlayer("send");
+            return Post(opCode, data, to);
+        }
+
+        /// <summary>Like Send, for the SDK's own data, which a spectator sends too.</summary>
+        private protected bool Post(long opCode, ReadOnlySpan<byte> data, IReadOnlyList<ulong>? to = null)
+        {
             using var scope = Loop.Enter();
             // In the protocol, an empty list means everyone.
             if (to is { Count: 0 } && !Match.IsAuthoritative(Id)) return Present;
@@ -75,6 +82,14 @@ namespace Throng
         /// <summary>The join that PlayAsync has started, for a second call that gets the same match.</summary>
         internal Task<Match>? Opening { get; set; }
 
+        /// <summary>The code that a spectator needs again whenever its session has to enter the match.</summary>
+        internal string? WatchCode { get; set; }
+
+        /// <summary>
+        /// True if the match comes from WatchAsync. Sending, CallAsync and SetStatusAsync then throw FailedPrecondition.
+        /// </summary>
+        public bool IsSpectator { get; internal set; }
+
         /// <summary>An authoritative match's label when this player joined.</summary>
         public string Label { get; private set; } = "";
 
@@ -104,11 +119,17 @@ namespace Throng
 
         internal static bool IsTurnBased(Guid id) => Mark(id) == "8a7c-b002";
 
+        private protected override void CheckPlayer(string action)
+        {
+            if (IsSpectator) throw new ThrongException(ErrorCode.FailedPrecondition, $"a spectator cannot {action}");
+        }
+
         private protected override async Task Enter()
         {
             if (Id == Guid.Empty) throw ThrongException.Invalid("the id of the match is empty");
             if (IsTurnBased(Id)) throw ThrongException.Invalid("this match is turn-based: use JoinTurnMatchAsync");
             if (!IsAuthoritative(Id)) await base.Enter();
+            else if (IsSpectator) Accepted(await Client.Own.Match.WatchAsync(Id, WatchCode, paced: true, cancel: Stop));
             else Accepted(await Client.Own.Match.JoinAsync(Id, Options.Metadata, Stop, paced: true, movable: Movable));
         }
     }

@@ -103,12 +103,15 @@ namespace Throng
             User = UserId,
             Session = SessionId,
             Resume = Connection.Welcome!.Resume,
-            Streams = Streams.Keys.Union(Departures.Unclaimed.Keys).Where(IsValid).ToArray(),
+            Streams = Streams.Keys.Union(Departures.Unclaimed.Keys).Except(Watched).Where(IsValid).ToArray(),
             // The next run withdraws a request to join a party, instead of waiting for the leader's answer.
             Leaving = Streams.Keys.Where(s => Streams[s] is Party { Opened: false }).Except(Departures.Unclaimed.Keys)
-                .Union(Departures.Pending.Keys).Where(IsValid).ToArray(),
+                .Union(Departures.Pending.Keys).Union(Watched).Where(IsValid).ToArray(),
             Tickets = Searches.Tickets,
         }.Encode();
+
+        // The next run stops watching, because a game joins the restored matches, which would take a seat.
+        private StreamId[] Watched => Streams.Keys.Where(s => Streams[s] is Match { IsSpectator: true }).ToArray();
 
         private static bool IsValid(StreamId s) => s.Name != null || s.Id != Guid.Empty;
     }
