@@ -84,6 +84,10 @@ func do_tokens():
 	return client.token + " " + client.refresh_token
 
 
+func do_spectating():
+	return joined["match"].is_spectator
+
+
 func do_code():
 	return joined["match"].code
 
@@ -262,6 +266,10 @@ func open(kind, target, option, cancel):
 			return await client.play_existing(target, option)
 		"playNew":
 			return await client.play_new_code(target)
+		"playMode":
+			return await client.play(target, ThrongMatch.NO_CODE, {"mode": option})
+		"watch", "watchCode":
+			return await client.watch(target, option)
 		"partyPlayNew":
 			return await joined["party"].play_new_code(target)
 		"partyPlay":

@@ -332,6 +332,15 @@ func play_new_code(handler: String, options := {}, cancel: ThrongCancel = null) 
 	return await _play(request)
 
 
+## Watches an authoritative match whose definition admits spectators. A spectator gets the parts and
+## the messages that are for everyone, and the players do not see it.
+## [br]Give the match's id, or a handler's name and a [param code]. A match that has a code requires
+## it, also with the id.
+func watch(id_or_handler: String, code := "", cancel: ThrongCancel = null) -> ThrongMatch:
+	var api := ThrongApi.Operations.new(_sender)
+	return await _Seats.watch(api, _session, id_or_handler, code, cancel)
+
+
 ## Creates a room, and returns its host's peer for [member MultiplayerAPI.multiplayer_peer]. An
 ## empty [param code] gets an unused one: see [member ThrongPeer.code]. [param max_players] includes
 ## the host.

@@ -27,6 +27,15 @@ var _data := _Mailbox.new(data_received)
 ## [br]Old game data is useless, so none is queued or resent. The result is false if the data was
 ## dropped, because the client is offline, the connection is congested or the data is invalid.
 func send_data(op_code: int, data: Variant = "", to: PackedStringArray = _EVERYONE) -> bool:
+	var refusal := _check_player("send")
+	if refusal:
+		_session.report(refusal)
+		return false
+	return _post(op_code, data, to)
+
+
+# Like send_data, for the addon's own data, which a spectator sends too.
+func _post(op_code: int, data: Variant, to: PackedStringArray) -> bool:
 	if not _present:
 		return false
 	# In the protocol, an empty list means everyone.

@@ -48,8 +48,15 @@ var round_trip: float:
 	get:
 		_measures = true
 		return _session.connection.link.round_trip if _is_online() else 0.0
+## True if the match comes from [method ThrongClient.watch]. Sending, calls and statuses then fail
+## with FAILED_PRECONDITION.
+var is_spectator: bool:
+	get:
+		return _spectating
 
 var _metadata := {}
+var _spectating := false
+var _watch_code := "" # a spectator needs it again whenever its session has to enter the match
 var _movable := false # joined through play, so the server may move a player who waits alone
 @warning_ignore_start("unused_private_class_variable") # ThrongPeer uses them
 var _may_host := false
@@ -87,6 +94,9 @@ func send(name: String, data: Variant = null) -> bool:
 func call_match(name: String, data: Variant = null, cancel: ThrongCancel = null) -> ThrongValue:
 	if is_closed:
 		return _Calls.failure(ThrongError.new(ThrongError.Code.FAILED_PRECONDITION, _stop.reason.message))
+	var refusal := _check_player("make calls")
+	if refusal:
+		return _Calls.failure(refusal)
 	var message := _encode(name, data)
 	if message.problem:
 		return _Calls.failure(ThrongError._invalid(message.problem))
@@ -147,6 +157,12 @@ static func _encode(name: String, data: Variant) -> _Writer:
 	return w
 
 
+func _check_player(action: String) -> ThrongError:
+	if not _spectating:
+		return null
+	return ThrongError.new(ThrongError.Code.FAILED_PRECONDITION, "a spectator cannot " + action)
+
+
 func _is_online() -> bool:
 	return not is_closed and _session.connection.is_online
 
@@ -173,7 +189,7 @@ func _free_seat(session: String) -> void:
 
 
 func _ask_for_frames(data: PackedByteArray) -> bool:
-	return _shares and send_data(_OP_BINARY, data)
+	return _shares and _post(_OP_BINARY, data, _EVERYONE)
 
 
 func _begin() -> void:
@@ -187,7 +203,11 @@ func _enter() -> ThrongError:
 	if not _Ids.is_authoritative(id):
 		return await super()
 	_joining = true
-	var reply := await _session.internal.matches.join(id, _metadata, true, _stop, _movable)
+	var reply: ThrongApi.AuthoritativeJoinReply
+	if _spectating:
+		reply = await _session.internal.matches.watch(id, _watch_code, true, _stop)
+	else:
+		reply = await _session.internal.matches.join(id, _metadata, true, _stop, _movable)
 	_joining = false
 	if not reply.error:
 		label = reply.label

@@ -64,6 +64,9 @@ var _checks := 0 # how often to read the list again if it lacks this player
 
 ## Changes the status that the other members see.
 func set_status(status: String, cancel: ThrongCancel = null) -> ThrongResult:
+	var refusal := _check_player("set a status")
+	if refusal:
+		return ThrongResult._of(refusal)
 	var result := await _api().presence.enter(stream, status, _hidden, cancel)
 	if not result.error:
 		_status = status
@@ -109,6 +112,11 @@ func _check_join(cancel: ThrongCancel) -> ThrongError:
 	if cancel and cancel.reason:
 		return cancel.reason
 	return _session.connection.closed.reason
+
+
+# Returns an error if this session only watches a match.
+func _check_player(_action: String) -> ThrongError:
+	return null
 
 
 func _cancel_join(cancel: ThrongCancel) -> void:

@@ -91,6 +91,9 @@ static func play(api: ThrongApi.Operations, session: Session, r: Request) -> Thr
 		if seat.error:
 			return failure(seat.error)
 		game = session.streams.get("match:" + seat.id)
+		if game and game.is_spectator:
+			game.leave() # the join waits for it
+			game = null
 		if game:
 			game.code = seat.code
 			game.error = await game._opening.wait()
@@ -104,6 +107,34 @@ static func play(api: ThrongApi.Operations, session: Session, r: Request) -> Thr
 		if not _has_lost_seat(game.error):
 			break
 	return game
+
+
+# The target is a match's id, or the name of a handler.
+static func watch(
+	api: ThrongApi.Operations, session: Session, target: String, code: String, cancel: ThrongCancel
+) -> ThrongMatch:
+	var game := ThrongMatch.new()
+	var id := Ids.parse(target)
+	if not id and not code:
+		return failure(ThrongError._invalid("watch needs a match's id, or a handler and a code"))
+	if not id:
+		var found := await api.matches.find_code(target, code, cancel)
+		if found.error:
+			return failure(found.error)
+		id = found.id
+		game.code = found.code
+	if not Ids.is_authoritative(id):
+		return failure(ThrongError._invalid("only an authoritative match has spectators"))
+	# After the server's refusal, the client would leave, and so give up the seat from before a restart.
+	if session and session.departures.was_present("match:" + id):
+		var text := "the player has a seat in this match"
+		return failure(
+			ThrongError.new(ThrongError.Code.FAILED_PRECONDITION, text, ThrongError.MATCH_HAS_SEAT)
+		)
+	game._spectating = true
+	game._hidden = true
+	game._watch_code = game.code if game.code else code
+	return await open(game, session, id, cancel)
 
 
 # Reports, once, whether a party has got seats in a public match. Its signal has an empty code.
