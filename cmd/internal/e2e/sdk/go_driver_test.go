@@ -221,6 +221,15 @@ func (p *goPlayer) join(ctx context.Context, kind, name, option string) (_ strin
 		o := client.PlayOptions{Code: option, Existing: kind == "playExisting", NewCode: kind == "playNew"}
 		kind = "match"
 		p.match, err = p.Play(ctx, name, o)
+	case kind == "playMode":
+		kind = "match"
+		p.match, err = p.Play(ctx, name, client.PlayOptions{Options: map[string]string{"mode": option}})
+	case kind == "watch":
+		kind = "match"
+		p.match, err = p.Watch(ctx, client.WatchTarget{ID: id(name), Code: option})
+	case kind == "watchCode":
+		kind = "match"
+		p.match, err = p.Watch(ctx, client.WatchTarget{Module: name, Code: option})
 	case kind == "partyPlayNew":
 		kind = "match"
 		p.match, err = p.party.Play(ctx, name, client.PlayOptions{NewCode: true})
@@ -365,6 +374,8 @@ func (p *goPlayer) runOnStream(do string, a []string) (string, error) {
 		return fmt.Sprint(state.Leader == p.Session()), err
 	case "code":
 		return p.match.Code(), nil
+	case "spectating":
+		return fmt.Sprint(p.match.IsSpectator()), nil
 	case "shared":
 		return string(p.match.Shared().JSON()), nil
 	case "view":

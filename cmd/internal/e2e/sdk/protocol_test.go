@@ -29,7 +29,7 @@ func TestMockServer(t *testing.T) {
 			"newer server": newerServer, "bad frames": badFrames, "random frames": randomFrames,
 			"flow control": flowControl, "goodbyes": goodbyes, "gaps in chat": gapsInChat,
 			"lost edits in chat": lostEditsInChat,
-			"late hello": lateHello, "rejected retry": rejectedRetry,
+			"late hello":         lateHello, "rejected retry": rejectedRetry,
 		} {
 			t.Run(name, func(t *testing.T) { run(t, d) })
 		}
