@@ -218,3 +218,34 @@ func TestPlaySelectsByOptions(t *testing.T) {
 		cy.gets(match, "join", "playMode", "modes", duel)
 	})
 }
+
+// TestSpectatorsMove has a spectator of each SDK follow a match to its node, and then kills that node.
+func TestSpectatorsMove(t *testing.T) {
+	t.Parallel()
+	c := startDirect(t)
+	drivers := c.startDrivers(t, sdks)
+	other, host := c.oldAndNew(t)
+	ada, code := c.connect(t, drivers[0], host, false), unique()
+	ada.do("join", "play", "durable", code)
+	var spectators []*mover
+	for _, d := range drivers {
+		p := c.connect(t, d, other, false)
+		p.do("join", "watchCode", "durable", code)
+		spectators = append(spectators, p)
+	}
+	advanceTo := func(count int) {
+		t.Helper()
+		ada.gets(counted(count), "ask", "add", "null")
+		for _, p := range spectators {
+			p.hasState(`{"count":%d}`, count)
+			p.sees("match close")
+		}
+		ada.hasMembers("match", ada.player)
+	}
+	for _, p := range spectators {
+		p.await(p.left.Load, func() string { return p.d.name + " has not moved" })
+	}
+	advanceTo(1)
+	host.Kill()
+	advanceTo(2)
+}

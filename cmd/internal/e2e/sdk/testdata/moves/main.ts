@@ -4,6 +4,7 @@ const counter = (durable: boolean) =>
   defineMatch({
     durable,
     maxPlayers: 3,
+    maxSpectators: 8,
     state: () => ({ count: 0 }),
     messages: {
       add: (match) => ++match.state.count,
