@@ -86,7 +86,7 @@ namespace Throng
         internal string? WatchCode { get; set; }
 
         /// <summary>
-        /// True if the match comes from WatchAsync. Sending, CallAsync and SetStatusAsync then throw FailedPrecondition.
+        /// True if the match comes from WatchAsync. Sending, calls and statuses then throw FailedPrecondition.
         /// </summary>
         public bool IsSpectator { get; internal set; }
 

@@ -125,7 +125,7 @@ static func watch(
 		game.code = found.code
 	if not Ids.is_authoritative(id):
 		return failure(ThrongError._invalid("only an authoritative match has spectators"))
-	# After the server's refusal, the client would leave, and so give up the seat from before a restart.
+	# After the server's refusal, the client would leave, and lose its seat from before a restart.
 	if session and session.departures.was_present("match:" + id):
 		var text := "the player has a seat in this match"
 		return failure(

@@ -118,7 +118,7 @@ func save() -> void:
 		var is_asking := streams[name] is ThrongParty and not streams[name]._opened
 		if is_asking and name not in departures.unclaimed:
 			leaving.append(name)
-		# It also stops watching, because a game joins the restored matches, which would take a seat.
+		# It also stops watching, because joining a restored match would take a seat.
 		var game := streams[name] as ThrongMatch
 		if game and game.is_spectator:
 			joined.remove_at(joined.find(name))
