@@ -149,7 +149,7 @@ func (a *attendance) askWhyTheyLeft(missing []*roster.Member) []departure {
 		if m.Role == roster.Spectator {
 			return nil
 		}
-		d, err := session.DepartureOf(ctx, l.host.slots(), m.User, m.Session, l.key)
+		d, err := a.departureOf(ctx, m)
 		all[i] = departure{Departure: d}
 		if err != nil { // the slot's leader has probably died with the player's node
 			all[i] = departure{session.Departure{Ended: true}, !m.Away}
@@ -157,6 +157,15 @@ func (a *attendance) askWhyTheyLeft(missing []*roster.Member) []departure {
 		return nil
 	})
 	return all
+}
+
+func (a *attendance) departureOf(ctx context.Context, m *roster.Member) (session.Departure, error) {
+	slots := a.l.host.slots()
+	if m.Kicked { // the match itself is the cause
+		ended, err := session.HasEnded(ctx, slots, m.User, m.Session)
+		return session.Departure{Ended: ended}, err
+	}
+	return session.DepartureOf(ctx, slots, m.User, m.Session, a.l.key)
 }
 
 // wasLost reports whether a session has ended without its player's doing.

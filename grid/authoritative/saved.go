@@ -13,6 +13,9 @@ import (
 	"github.com/thronggrid/throng/grid/session"
 )
 
+// heldSeatsLevel is the feature level from which a saved match has its visitors and held seats.
+const heldSeatsLevel = 8
+
 // savedMatch is everything that another loop needs to resume a match. If it has a step, the step's
 // history follows it.
 //
@@ -35,7 +38,7 @@ type savedMatch struct {
 	passed, clockAt int64 `codec:"omitempty"`
 	ends            bool  `codec:"omitempty"` // see Rules
 	step            *step `codec:"omitempty"`
-	// Format 7 ends here, and skips the rest.
+	// The other fields are empty below heldSeatsLevel, where only the handler saves the held seats.
 	visitors []grid.ID  `codec:"omitempty"`
 	held     []heldSeat `codec:"omitempty"`
 }
@@ -71,6 +74,10 @@ func (l *loop) encode(state []byte) []byte {
 		callers: l.calls.callers, ends: l.rules.Ends, step: l.steps.current}
 	m.addMembers(l)
 	m.addSeats(l)
+	if !l.host.slots().AtLevel(heldSeatsLevel) {
+		m.visitors = nil
+		m.held = nil
+	}
 	if l.isOver() {
 		m.ending = l.ending()
 	}

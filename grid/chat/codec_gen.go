@@ -205,13 +205,20 @@ func (changeCommand) Codec() pack.Codec[changeCommand] {
 
 // append appends r to b as a msgpack array.
 func (r *historyQuery) append(b []byte) []byte {
-	b = pack.AppendArray(b, 6)
+	n := 6
+	if r.asksChange.withChange {
+		n = 7
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.key)
 	b = pack.AppendUint(b, r.from)
 	b = pack.AppendInt(b, int64(r.limit))
 	b = pack.AppendBool(b, r.backward)
 	b = pack.AppendBool(b, r.archive)
 	b = appendViewer(b, r.viewer)
+	if n > 6 {
+		b = pack.AppendBool(b, r.asksChange.withChange)
+	}
 	return b
 }
 
@@ -229,6 +236,10 @@ func decodeHistoryQuery(in *pack.Cursor) (r historyQuery, err error) {
 		more -= 1
 		if r.viewer, err = readViewer(in); err != nil {
 			return r, err
+		}
+		if more >= 1 {
+			more -= 1
+			r.asksChange.withChange = in.Bool()
 		}
 	}
 	err = in.End(more)
@@ -248,9 +259,16 @@ func (historyQuery) Codec() pack.Codec[historyQuery] {
 
 // append appends r to b as a msgpack array.
 func (r *infoQuery) append(b []byte) []byte {
-	b = pack.AppendArray(b, 2)
+	n := 2
+	if r.asksChange.withChange {
+		n = 3
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.key)
 	b = pack.AppendBool(b, r.archive)
+	if n > 2 {
+		b = pack.AppendBool(b, r.asksChange.withChange)
+	}
 	return b
 }
 
@@ -259,6 +277,10 @@ func decodeInfoQuery(in *pack.Cursor) (r infoQuery, err error) {
 	more := in.Fields(2)
 	r.key = in.Bytes()
 	r.archive = in.Bool()
+	if more >= 1 {
+		more -= 1
+		r.asksChange.withChange = in.Bool()
+	}
 	err = in.End(more)
 	return r, err
 }

@@ -93,20 +93,38 @@ func (c *changeCommand) validate() error {
 //
 //codec:generate command append=.append required=5
 type historyQuery struct {
-	key      []byte `codec:"view"`
-	from     uint64
-	limit    int `codec:"limit"`
-	backward bool
-	archive  bool // the cluster has an archive
-	viewer   `codec:"viewer"`
+	key        []byte `codec:"view"`
+	from       uint64
+	limit      int `codec:"limit"`
+	backward   bool
+	archive    bool // the cluster has an archive
+	viewer     `codec:"viewer"`
+	asksChange `codec:"inline"`
+}
+
+// changeLevel is the feature level from which replies have a channel's latest revision.
+const changeLevel = 8
+
+// asksChange is the part of a query that says whether its reply has that revision.
+type asksChange struct {
+	withChange bool `codec:"omitempty"`
+}
+
+// change returns the value for the reply's field Change.
+func (a asksChange) change(latest uint64) uint64 {
+	if a.withChange {
+		return latest
+	}
+	return 0
 }
 
 // infoQuery asks a slot for a channel's oldest and latest message numbers.
 //
 //codec:generate command append=.append
 type infoQuery struct {
-	key     []byte `codec:"view"`
-	archive bool   // the cluster has an archive
+	key        []byte `codec:"view"`
+	archive    bool   // the cluster has an archive
+	asksChange `codec:"inline"`
 }
 
 // ArchivedRequest tells a slot how many of a channel's messages and edits are durable in the

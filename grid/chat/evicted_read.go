@@ -25,13 +25,14 @@ func (c completer) info(body, _, out []byte) ([]byte, error) {
 	if err != nil {
 		return out, err
 	}
+	info.Change = q.change(info.Change)
 	return appendInfoReply(out, info), nil
 }
 
 // evictedPage returns the range of an evicted channel's messages that a history query asks for.
 func (c completer) evictedPage(q *historyQuery) (p partialPage, err error) {
 	info, err := c.bounds(q.key)
-	p = partialPage{first: info.First, last: info.Last, change: info.Change}
+	p = partialPage{first: info.First, last: info.Last, change: q.change(info.Change)}
 	p.from, p.to = max(p.first, 1), p.last
 	if !q.backward {
 		p.from = max(p.from, q.from)

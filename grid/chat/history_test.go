@@ -178,7 +178,7 @@ func TestArchivesThatFail(t *testing.T) {
 
 func TestQueriesThatAreWrong(t *testing.T) {
 	c, _, _ := sample(t)
-	good := historyQuery{[]byte(lobby), 1, 5, false, true, viewer{player.User, false}}
+	good := historyQuery{[]byte(lobby), 1, 5, false, true, viewer{player.User, false}, asksChange{}}
 	for name, x := range map[string]struct {
 		kind grid.Kind
 		body []byte

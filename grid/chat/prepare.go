@@ -17,7 +17,7 @@ func Ops(archive grid.Archive) []grid.Op { return opsOf(&grid.Services{Archive: 
 // opsOf returns the chat operations. If s has a clock, reading an evicted channel from the archive
 // has a timeout.
 func opsOf(s *grid.Services) []grid.Op {
-	p := preparer{archive: s.Archive != nil}
+	p := preparer{archive: s.Archive != nil, services: s}
 	history, info := History.PreparedBy(p.history), Info.PreparedBy(p.info)
 	if p.archive {
 		from := completer{s.Archive, s.Clock}
@@ -36,7 +36,8 @@ func opsOf(s *grid.Services) []grid.Op {
 // preparer validates requests and encodes the bodies of commands and queries. It reads requests by
 // hand, because a generated decoder would allocate the stream key.
 type preparer struct {
-	archive bool // the cluster has an archive
+	archive  bool // the cluster has an archive
+	services *grid.Services
 }
 
 func (p preparer) send(
@@ -134,6 +135,7 @@ func (p preparer) history(
 ) (key, body []byte, err error) {
 	var buf grid.KeyBuffer
 	q := historyQuery{archive: p.archive, viewer: viewer{c.User, c.Server}}
+	q.withChange = p.services.AtLevel(changeLevel)
 	if q.key, err = readChannelKey(in, n, 3, buf[:0]); err == nil {
 		q.from = in.Uint()
 		q.limit, err = readLimit(in)
@@ -153,6 +155,7 @@ func (p preparer) info(
 ) (key, body []byte, err error) {
 	var buf grid.KeyBuffer
 	q := infoQuery{archive: p.archive}
+	q.withChange = p.services.AtLevel(changeLevel)
 	if q.key, err = readChannelKey(in, n, 1, buf[:0]); err != nil {
 		return nil, out, err
 	}

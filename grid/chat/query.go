@@ -56,7 +56,7 @@ func (c *Channels) info(body, out []byte) ([]byte, error) {
 	}
 	var r InfoReply
 	if x, ok := c.byKey.Get(pack.View(q.key)); ok {
-		r = InfoReply{x.oldestOf(q.archive), x.last, x.changes}
+		r = InfoReply{x.oldestOf(q.archive), x.last, q.change(x.changes)}
 	}
 	return appendInfoReply(out, r), nil
 }
@@ -104,10 +104,11 @@ func (c *Channels) history(body, out []byte) ([]byte, error) {
 	if rows, err = q.seeAll(rows); err != nil {
 		return out, fault.Of(err)
 	}
+	change := q.change(x.changes)
 	if below.From == 0 || below.From > below.To {
-		return appendPage(out, InfoReply{oldest, x.last, x.changes}, rows), nil
+		return appendPage(out, InfoReply{oldest, x.last, change}, rows), nil
 	}
-	p := partialPage{oldest, x.last, below.From, below.To, x.amendedIn(below), rows, x.changes}
+	p := partialPage{oldest, x.last, below.From, below.To, x.amendedIn(below), rows, change}
 	return appendPartialPage(out, p), grid.ErrPartial
 }
 

@@ -19,7 +19,8 @@ namespace Throng
         /// </summary>
         /// <param name="name">The handler's name.</param>
         /// <param name="code">
-        /// Players with the same code get the same match. Case and spaces do not count. An empty code is an error.
+        /// Players with the same code get the same match. Case, spaces and hyphens do not count.
+        /// An empty code is an error.
         /// </param>
         /// <param name="options">Passed to the handler's join, and to its state if the match is created.</param>
         /// <param name="cancel">Stops the call.</param>

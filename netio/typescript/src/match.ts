@@ -25,8 +25,8 @@ export interface MatchOptions extends JoinOptions {
 /** Options for Client.play. */
 export interface PlayOptions extends JoinOptions {
   /**
-   * Players who give the same code get the same match, which nobody else can join. Case and spaces do not count. An
-   * empty code is an error.
+   * Players who give the same code get the same match, which nobody else can join. Case, spaces and hyphens do not
+   * count. An empty code is an error.
    */
   code?: string;
   /** If false, play fails with the reason "match.unknown_code" unless a match has the code. */
