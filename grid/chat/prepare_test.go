@@ -47,8 +47,8 @@ func TestGoldenBodies(t *testing.T) {
 			&UpdateRequest{Key: lobby, Seq: 300, Content: "hi"}, "96" + key + "cd012c" + "a26869" + uid + "c2c3"},
 		{KindRemove, &RemoveRequest{Key: lobby, Seq: 7}, "96" + key + "07c0" + uid + "c2c3"},
 		{KindSignal, &SignalRequest{lobby, "hi", 0, 0, false}, "94" + "9202a56c6f626279" + sid + uid + "a26869"},
-		{KindHistory, &HistoryRequest{lobby, 9, 50, true}, "96" + key + "0932c3c3" + uid},
-		{KindInfo, &InfoRequest{lobby}, "92" + key + "c3"},
+		{KindHistory, &HistoryRequest{lobby, 9, 50, true}, "97" + key + "0932c3c3" + uid + "c3"},
+		{KindInfo, &InfoRequest{lobby}, "93" + key + "c3c3"},
 	} {
 		at, body, err := prepare(newMemArchive(), &me, x.kind, x.r)
 		if got := hex.EncodeToString(body); got != x.want || string(at) != lobby || err != nil {
@@ -60,7 +60,7 @@ func TestGoldenBodies(t *testing.T) {
 		t.Errorf("archived: %s", got)
 	}
 	_, body, err := prepare(nil, &server, KindInfo, &InfoRequest{lobby})
-	if got := hex.EncodeToString(body); got != "92"+key+"c2" || err != nil {
+	if got := hex.EncodeToString(body); got != "93"+key+"c2c3" || err != nil {
 		t.Errorf("without an archive: %s, %v", got, err)
 	}
 }
