@@ -1,6 +1,7 @@
 package presence
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/thronggrid/throng/grid"
@@ -13,7 +14,7 @@ const kindListHidden grid.Kind = 0x0395
 
 // ListHidden returns a page of a stream's hidden presences, which have no names and no status.
 func ListHidden(ctx context.Context, calls grid.Calls, r ListRequest) (ListReply, error) {
-	body := appendListQuery(nil, listQuery{r.Key, r.After, r.Limit})
+	body := appendListQuery(nil, listQuery{r.Key, r.After, cmp.Or(r.Limit, PageMembersMax)})
 	return call.Reply[ListReply](calls.Query(ctx, grid.SlotOf(r.Key), kindListHidden, body))
 }
 
