@@ -21,10 +21,14 @@ const (
 	stakesModule = "cards"
 	freeModule   = "free cards"
 
-	tableSeats  = 3
-	stake       = 10
-	freePot     = 9
-	turnSeconds = 2
+	// tableCode is the code of a private table. Most tables are public.
+	tableCode = "LUCKY"
+
+	tableSeats      = 3
+	tableSpectators = 2
+	stake           = 10
+	freePot         = 9
+	turnSeconds     = 2
 	// A table ends at movesMax moves, or after timeoutsMax turns in which nobody has drawn.
 	movesMax    = 30
 	timeoutsMax = 4

@@ -3,6 +3,7 @@ package sim
 import (
 	"context"
 	"fmt"
+	"math/rand/v2"
 	"reflect"
 	"sync"
 	"time"
@@ -24,8 +25,9 @@ var gamblersCoins = []int64{1000, 1000, 1000, stake + 2}
 
 // casino runs the card game's clients and deploys, and records what books_test.go checks.
 type casino struct {
-	w        *world
-	gamblers []*gambler
+	w         *world
+	gamblers  []*gambler
+	spectator *guest
 
 	mu      sync.Mutex
 	tables  []*tableLog        // by table.Number; a creation that has failed leaves one too
@@ -80,12 +82,15 @@ func (c *casino) run() {
 	for n := range gamblersCoins {
 		c.gamblers = append(c.gamblers, w.newGambler(n))
 	}
+	c.spectator = w.newGuest(0)
+	c.spectator.watches = true
 	c.fund(house, houseCoins)
 	var busy sync.WaitGroup
 	for n, g := range c.gamblers {
 		c.fund(g.user, gamblersCoins[n])
 		busy.Go(g.run)
 	}
+	busy.Go(c.spectator.watchTables)
 	busy.Go(c.deploy)
 	busy.Go(c.stopTables)
 	busy.Wait()
@@ -120,7 +125,7 @@ func (n *node) openTable(d *dealer, module string) authoritative.Handler {
 		version = saved.Version
 	}
 	authoritative.SetOrigin(d.host, authoritative.Origin{Module: module, Checksum: fmt.Sprint("files ", version),
-		Version:  func() uint64 { return version },
+		Version: func() uint64 { return version },
 		Active: func() authoritative.Code {
 			return authoritative.Code{Checksum: fmt.Sprint("files ", active()), Version: active()}
 		}})
@@ -140,13 +145,10 @@ func (c *casino) stopTables() {
 	for w.faulty() && w.failed() == nil {
 		time.Sleep(between(r, time.Second, 12*time.Second))
 		l := w.nodes[r.IntN(len(w.nodes))].gateway()
-		c.mu.Lock()
-		newest := c.tables[max(len(c.tables)-3, 0):]
-		c.mu.Unlock()
-		if l == nil || len(newest) == 0 || !l.still.runs(askWithin) {
+		id, exists := c.recentTable(r)
+		if l == nil || !exists || !l.still.runs(askWithin) {
 			continue
 		}
-		id := newest[r.IntN(len(newest))].id
 		ctx, cancel := context.WithTimeout(l.ctx, askWithin)
 		err := l.matches.Stop(ctx, id)
 		w.log.Info("stop a table", "match", id, "error", err)
@@ -154,6 +156,17 @@ func (c *casino) stopTables() {
 		w.failIf(!isExpected, "stop a table: %v", err)
 		cancel()
 	}
+}
+
+// recentTable picks one of the newest tables, if there are any.
+func (c *casino) recentTable(r *rand.Rand) (_ grid.ID, exists bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	newest := c.tables[max(len(c.tables)-3, 0):]
+	if len(newest) == 0 {
+		return grid.ID{}, false
+	}
+	return newest[r.IntN(len(newest))].id, true
 }
 
 // addTable returns the number of a new table.

@@ -47,10 +47,10 @@ type savedTable struct {
 	Table   table
 }
 
-// tableRules implements authoritative.Options.Rules.
+// tableRules returns the rules of a module of the card game.
 func tableRules(module string) (_ authoritative.Rules, found bool) {
 	rules := authoritative.Rules{MaxPlayers: tableSeats, Offered: true, Answers: true, Sleeps: true, Ends: true,
-		Defined: true, Durable: module == stakesModule}
+		Defined: true, Durable: module == stakesModule, MaxSpectators: tableSpectators}
 	return rules, module == stakesModule || module == freeModule
 }
 
@@ -137,6 +137,7 @@ func (d *dealer) JoinAttempt(_ int64, who *authoritative.Applicant) (accepted bo
 func (d *dealer) Join(_ int64, who []authoritative.Player) error {
 	var all []defined.Presence
 	for _, p := range who {
+		d.w.failIf(p.User == d.w.casino.spectator.user, "a spectator has a seat at table %d", d.table.Number)
 		all = append(all, presenceOf(p))
 	}
 	return d.advance(func() { d.rules.Join(all) })
@@ -178,6 +179,11 @@ func (*dealer) Terminate(int64) error                { return nil }
 func (*dealer) Shares() (decimals int, shares bool)  { return share.Exact, true }
 
 func (d *dealer) Share(p *share.Parts) error {
+	for player := range d.rules.Players {
+		if err := sharePrivately(p, player.User, len(d.table.Moves)); err != nil {
+			return err
+		}
+	}
 	return p.All("view", func(w *share.Writer) { w.JSON([]byte(toJSON(d.table.view()))) })
 }
 

@@ -3,6 +3,7 @@ package sim
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/authoritative"
 	calls "github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/lobby"
 	"github.com/thronggrid/throng/grid/match"
 	messages "github.com/thronggrid/throng/grid/named"
 	"github.com/thronggrid/throng/grid/pack"
@@ -92,6 +94,8 @@ func (g *gambler) findTable() bool {
 	r := authoritative.PlayRequest{Module: stakesModule}
 	if g.rand.IntN(5) == 0 {
 		r.Module = freeModule
+	} else if g.rand.IntN(8) == 0 {
+		r.Code = tableCode
 	}
 	if !g.reaches(g.gate) {
 		return false
@@ -102,7 +106,7 @@ func (g *gambler) findTable() bool {
 	g.w.log.Debug("player", "user", g.number, "plays", r.Module, "match", found.ID, "error", err)
 	if err != nil {
 		isExpected := ctx.Err() != nil || transient(err) || fault.CodeOf(err) == fault.ResourceExhausted
-		g.w.failIf(!isExpected, "play: %v", err)
+		g.w.failIf(!isExpected && !errors.Is(err, lobby.ErrFull), "play: %v", err)
 		return false
 	}
 	if g.seats[found.ID] == nil {

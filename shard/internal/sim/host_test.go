@@ -19,6 +19,9 @@ func (n *node) hostMatches(l *life, at *assembly.Node) {
 	w := n.w
 	alive := func(f func()) { n.whileAlive(l.number, f) }
 	open := func(module string, id grid.ID, d authoritative.Dispatcher) (authoritative.Handler, error) {
+		if module == quizModule {
+			return &quizmaster{w: w, node: n, host: d}, nil
+		}
 		if _, isTable := tableRules(module); isTable {
 			host := d
 			return n.openTable(&dealer{w: w, life: l, alive: alive, host: host, id: id}, module), nil
@@ -26,10 +29,18 @@ func (n *node) hostMatches(l *life, at *assembly.Node) {
 		return &referee{Dispatcher: d, w: w, bout: w.arena.bout(id), alive: alive}, nil
 	}
 	l.matches = at.HostMatches(authoritative.Options{Clock: l.clock, Log: w.log.With("node", n.index),
-		Open: open, Rules: tableRules})
+		Open: open, Rules: offeredRules, SessionGrace: grace})
 	l.calls = hostCalls{w: w, life: l, alive: alive, Calls: n.newCalls(l, at)}
 	l.matches.Connect(l.calls)
 	l.matches.Follow()
+}
+
+// offeredRules implements authoritative.Options.Rules.
+func offeredRules(module string) (_ authoritative.Rules, found bool) {
+	if module == quizModule {
+		return quizRules, true
+	}
+	return tableRules(module)
 }
 
 // newCalls returns a process's client for operations. Like the server's, it has a queue for writes to the database.

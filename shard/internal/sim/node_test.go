@@ -132,7 +132,7 @@ func (n *node) whileAlive(life int, f func()) bool {
 func (n *node) start() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.now != nil || n.w.closing() {
+	if n.now != nil || n.w.closing() || n.w.staysDown.Load() {
 		return
 	}
 	n.life++

@@ -24,8 +24,9 @@ type player struct {
 	*client
 	number     int
 	user       grid.ID
-	needsSeats bool // never resume a session that may have been removed from its matches
-	registered bool // the player's account exists
+	needsSeats bool  // never resume a session that may have been removed from its matches
+	home       *node // if set, the only gateway that the player uses
+	registered bool  // the player's account exists
 	rooms      [rooms]*roomLog
 	// signals holds the signals received on this connection.
 	signals map[string]bool
@@ -310,6 +311,9 @@ func (p *player) connect() bool {
 		return false
 	}
 	gate := p.w.nodes[p.rand.IntN(len(p.w.nodes))]
+	if p.home != nil {
+		gate = p.home
+	}
 	life := gate.gateway()
 	if life == nil {
 		return false

@@ -86,6 +86,10 @@ var minimums = map[string]int{
 	"tables that ended as empty":             200,
 	"tables that ended as failed":            50,
 	"tables that ended as stopped":           50,
+	"match.find_code":                        requestsMin,
+	"match.watch":                            requestsMin,
+	"tables watched":                         100,
+	"frames shown to a spectator":            300,
 }
 
 const (

@@ -51,6 +51,7 @@ type world struct {
 	fighters   []*fighter
 	arena      arena
 	casino     *casino
+	quiz       quizLog
 	owners     owners
 
 	mu           sync.Mutex
@@ -77,7 +78,8 @@ type world struct {
 	retains    bool         // the nodes apply retention rules
 	clockShift atomic.Int64 // how far all correct clocks are ahead of synctest's, in µs
 
-	alone atomic.Bool // start nodes in single-node mode
+	alone     atomic.Bool // start nodes in single-node mode
+	staysDown atomic.Bool // no node may start for now
 }
 
 // size is the node and shard count of a simulated cluster.
