@@ -38,6 +38,7 @@ type detours struct {
 	host *Host
 	// targets has the node that gets them directly. It is 0 at first, and during a detour.
 	targets [grid.Slots]atomic.Uint32
+	fences  fences // for the inputs that this node has returned as a host
 
 	mu     sync.Mutex
 	bySlot map[grid.Slot]*detour
@@ -156,6 +157,9 @@ func (d *detours) deliver(ctx context.Context, slot grid.Slot, leader uint32) bo
 		_, _ = h.ask(recalling, previous, pack.AppendBool(slotMessage(askRecall, slot), previous != leader))
 		cancel()
 	}
+	if previous == leader && !d.isReady(ctx, slot, leader) {
+		return false
+	}
 	d.mu.Lock()
 	x.previous = leader
 	events := d.takeAll(x)
@@ -174,6 +178,13 @@ func (d *detours) deliver(ctx context.Context, slot grid.Slot, leader uint32) bo
 	x.newer = append(events, x.newer...)
 	d.bytes += len(events)
 	return e.Code == fault.Unimplemented // a host at level 7 gets them from end
+}
+
+// isReady tries an empty delivery. A leader that has returned or refused inputs may be stopping, and
+// inputs that are on their way when it exits cannot be sent again.
+func (d *detours) isReady(ctx context.Context, slot grid.Slot, leader uint32) bool {
+	_, err := d.host.ask(ctx, leader, pack.AppendBytes(slotMessage(askDeliver, slot), nil))
+	return err == nil || fault.CodeOf(err) == fault.Unimplemented
 }
 
 // end sends the events that have come meanwhile, and runs step 4. It returns false if the leader
@@ -211,6 +222,7 @@ func slotMessage(what byte, slot grid.Slot) []byte {
 
 // recall answers step 2. If the slot has another leader, its paused matches return a node's inputs.
 func (h *Host) recall(slot grid.Slot, node uint32, hasMoved bool) {
+	h.detours.fences.lift(slotOfNode{slot, node})
 	if !hasMoved {
 		return
 	}
@@ -222,21 +234,33 @@ func (h *Host) recall(slot grid.Slot, node uint32, hasMoved bool) {
 	}
 }
 
-// takeDelivery answers step 3. An input whose match is still missing then has none.
+// takeDelivery answers step 3. It drops only the inputs of matches that do not exist.
 func (h *Host) takeDelivery(slot grid.Slot, from uint32, events []byte) error {
 	ctx, cancel := context.WithTimeout(h.ctx, readTimeout)
 	defer cancel()
-	if _, leased := h.Cluster.Leads(slot); !leased || h.isClosed() || h.adopt(ctx, slot) != nil {
+	if _, leased := h.Cluster.Leads(slot); !leased || h.isClosed() {
 		return errElsewhere
 	}
+	records, err := h.adopt(ctx, slot)
+	if err != nil {
+		return errElsewhere
+	}
+	strays := h.newReturner()
 	came := arrival{at: h.Clock.Micros(), from: from}
 	h.eachEvent(events, func(e match.DataEvent, event []byte) {
 		if l := h.loop(e.ID); l != nil {
 			l.inbox.noteDelay()
 		}
-		if !h.queue(&e, event, came) {
-			h.dropped.Add(1)
+		if h.queue(&e, event, came) {
+			return
 		}
+		if !slices.ContainsFunc(records, func(r record) bool { return r.ID == e.ID }) {
+			h.dropped.Add(1)
+			return
+		}
+		h.noteReturned(e.ID, from) // the match has left again
+		strays.add(from, event)
 	})
+	strays.flush()
 	return nil
 }

@@ -245,4 +245,8 @@ func (b *inbox) evacuate(returner *batch) {
 		returner.add(in.arrival.from, event)
 	}
 	returner.flush()
+	// Only now, or a recall could lift the fence and be answered before the inputs are sent.
+	for in := range all.all {
+		returner.host.noteReturned(in.ID, in.arrival.from)
+	}
 }

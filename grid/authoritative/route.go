@@ -92,6 +92,7 @@ func (h *Host) takeEvents(from uint32, what byte, events []byte) {
 	came := arrival{at: h.Clock.Micros(), from: from}
 	h.eachEvent(events, func(e match.DataEvent, event []byte) {
 		if !h.queue(&e, event, came) {
+			h.noteReturned(e.ID, from)
 			strays.add(from, event)
 		}
 	})
@@ -110,10 +111,10 @@ func (h *Host) eachEvent(events []byte, take func(match.DataEvent, []byte)) {
 	}
 }
 
-// queue adds an event to its match's inbox, or reports that the match does not run here.
-func (h *Host) queue(e *match.DataEvent, event []byte, came arrival) (isHere bool) {
+// queue adds an event to its match's inbox, or reports that it must go back to its node.
+func (h *Host) queue(e *match.DataEvent, event []byte, came arrival) (isTaken bool) {
 	l := h.loop(e.ID)
-	if l == nil {
+	if l == nil || h.detours.fences.isRaised(slotOfNode{l.slot, came.from}, e.ID) {
 		return false
 	}
 	result := l.inbox.add(e.Session, event, came)

@@ -61,20 +61,21 @@ func (h *Host) adoptMatches(slots *grid.SlotSet) (unread grid.SlotSet) {
 			unread.Add(slot)
 			continue
 		}
-		if h.adopt(ctx, slot) != nil {
+		if _, err := h.adopt(ctx, slot); err != nil {
 			unread.Add(slot)
 		}
 	}
 	return unread
 }
 
-// adopt starts a loop for each match of a slot that has none on this node.
-func (h *Host) adopt(ctx context.Context, slot grid.Slot) error {
+// adopt starts a loop for each match of a slot that has none on this node. It returns the records
+// of all of the slot's matches.
+func (h *Host) adopt(ctx context.Context, slot grid.Slot) ([]record, error) {
 	all, err := h.records(ctx, slot)
 	for _, r := range all {
 		h.start(r, (*loop).resume)
 	}
-	return err
+	return all, err
 }
 
 func (h *Host) notify(slots *grid.SlotSet, n notices) {
