@@ -24,7 +24,8 @@ const (
 	quizCode   = "FRIDAY"
 	quizSeats  = 4
 	// quizRate is low, so that inputs are queued whenever the match moves.
-	quizRate = 4
+	quizRate       = 4
+	quizCheckpoint = time.Second
 
 	// privateMark is in all data that a game gives to single players.
 	privateMark = "for your eyes only"
@@ -111,7 +112,7 @@ func (m *quizmaster) open(s savedQuiz) {
 
 func (m *quizmaster) Init([]byte) (authoritative.Settings, error) {
 	m.open(savedQuiz{Game: quizState{Heard: map[string]int{}, Seated: map[string]bool{}}})
-	return authoritative.Settings{Rate: quizRate, Checkpoint: time.Second}, nil
+	return authoritative.Settings{Rate: quizRate, Checkpoint: quizCheckpoint}, nil
 }
 
 func (m *quizmaster) Save() ([]byte, error) { return json.Marshal(savedQuiz{m.rules.Save(), m.state}) }

@@ -27,7 +27,6 @@ func TestSeatsOutlastAStop(t *testing.T) {
 			}
 			w.log.Info("stop all nodes", "for", downtime)
 			guests[0].cut() // the slots learn of only this connection's end before the stop
-			time.Sleep(100 * time.Millisecond)
 			w.stopAll(downtime)
 			w.awaitTicks()
 			time.Sleep(between(w.chance(), 0, roster.ReturnWait/2))
@@ -201,6 +200,8 @@ func (w *world) converse(all []*guest, d time.Duration) {
 
 // stopAll stops all nodes cleanly, and starts them again after the downtime.
 func (w *world) stopAll(downtime time.Duration) {
+	// No node of a cluster leads once all are stopping, so its matches keep only their regular checkpoints.
+	time.Sleep(2 * quizCheckpoint)
 	w.staysDown.Store(true)
 	for _, n := range w.nodes {
 		if l := n.gateway(); l != nil {
