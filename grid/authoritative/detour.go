@@ -123,7 +123,9 @@ func (d *detours) follow(slot grid.Slot) {
 		if leader != 0 && d.deliver(ctx, slot, leader) && d.end(slot, leader) {
 			return
 		}
-		hasNoSuccessor := leader == h.Cluster.Self().Node() && h.isClosed()
+		// A stopping node can be elected again for a moment, but serves only if no other node can.
+		leads, _ := h.Cluster.Leads(slot)
+		hasNoSuccessor := leads && h.isClosed()
 		if hasNoSuccessor || !h.pause(ctx, retryDelay) {
 			break
 		}
