@@ -22,6 +22,7 @@
 //     (model_test.go), whose periods end on time;
 //   - usernames are unique at all times, and each account is created once;
 //   - the card game has undone nothing that it showed, and has paid out all stakes (books_test.go);
+//   - a spectator of the card game gets no private part or answer, and no seat (guest_test.go);
 //   - no node accepts a token after its logout was acknowledged;
 //   - writes succeed within ten seconds, and the cluster converges to its topology;
 //   - all replicas of a shard have equal digests;
@@ -40,6 +41,9 @@
 //
 // In every run, also of a scenario, each log entry is followed by a check that at most one shard
 // serves a slot, and that the table names it (owners_test.go).
+//
+// The scenarios of seats_test.go check that a defined match keeps its players through a clean stop,
+// loses no input in a planned move, and shows its spectators nothing private.
 //
 // TestCosts also runs the real edge (edge_test.go), and counts the work of each operation.
 //

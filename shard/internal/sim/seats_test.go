@@ -256,15 +256,6 @@ func (w *world) moveQuiz(all []*guest, move quizMove) {
 	w.await(settleWithin, w.unsettled)
 }
 
-func (w *world) awaitOtherHost(old *node) {
-	w.await(settleWithin, func() string {
-		if host, _ := w.quiz.latest(); host == old {
-			return fmt.Sprintf("the quiz still runs on node %d", old.index)
-		}
-		return ""
-	})
-}
-
 // moveSlot leaves the match on its node if that leads both shards.
 func moveSlot(w *world, host *node, s grid.Slot) {
 	at, _ := host.running()
@@ -293,14 +284,26 @@ func drainHost(w *world, host *node, _ grid.Slot) {
 	at, _ := host.running()
 	w.log.Info("drain the quiz's host", "node", host.index)
 	w.order(at, &meta.Drain{Number: at.Cluster.Number()})
-	w.awaitOtherHost(host)
+	w.await(settleWithin, func() string {
+		if now, _ := w.quiz.latest(); now == host {
+			return fmt.Sprintf("the quiz still runs on node %d", host.index)
+		}
+		return ""
+	})
 	w.order(at, &meta.Drain{Number: at.Cluster.Number(), Undo: true})
+	// Let the replicas and leaders return before the next move. The inputs of a stopping node's own players are lost
+	// if their match moves again before its next tick, because that node is gone when they are returned to it.
+	time.Sleep(time.Second)
+	w.await(settleWithin, w.unsettled)
+	time.Sleep(4 * time.Second)
 }
 
 func stopHost(w *world, host *node, _ grid.Slot) {
 	w.log.Info("stop the quiz's host", "node", host.index)
-	host.stop(host.process())
-	w.awaitOtherHost(host)
+	stopping := host.process()
+	host.stop(stopping)
+	<-stopping.ctx.Done()
+	w.awaitTicks()
 }
 
 func crashHost(w *world, host *node, _ grid.Slot) {
