@@ -38,11 +38,13 @@ func (a *attendance) readStream(withSpectators bool) (map[grid.SessionID]roster.
 	ctx, cancel := context.WithTimeout(l.host.ctx, readTimeout)
 	defer cancel()
 	all := make(map[grid.SessionID]roster.Listing)
-	read := func(role roster.Role, list func(presence.ListRequest) (presence.ListReply, error)) error {
+	type lister func(presence.ListRequest) (presence.ListReply, error)
+	read := func(role roster.Role, list lister) error {
 		for r := (presence.ListRequest{Key: l.key}); ; {
 			page, err := list(r)
 			for _, m := range page.Members {
-				all[m.Session] = roster.Listing{User: m.User, Name: m.Username, Role: role, Away: m.Away}
+				all[m.Session] = roster.Listing{User: m.User, Name: m.Username, Role: role,
+					Away: m.Away}
 			}
 			r.After = page.Next
 			if err != nil || r.After == 0 {
@@ -51,7 +53,8 @@ func (a *attendance) readStream(withSpectators bool) (map[grid.SessionID]roster.
 		}
 	}
 	err := read(roster.Player, func(r presence.ListRequest) (presence.ListReply, error) {
-		return call.Do(ctx, l.host.slots(), grid.Caller{Server: true, Script: true}, presence.List, &r)
+		server := grid.Caller{Server: true, Script: true}
+		return call.Do(ctx, l.host.slots(), server, presence.List, &r)
 	})
 	if err == nil && withSpectators {
 		err = read(roster.Spectator, func(r presence.ListRequest) (presence.ListReply, error) {

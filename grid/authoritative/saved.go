@@ -118,7 +118,8 @@ const savedAttemptsMax = 64 << 10
 func (m *savedMatch) addMembers(l *loop) {
 	var attempts []byte
 	mayUnseat := !l.attendance.handlesAway() // the handler then decides on the same attempt again
-	for _, x := range l.roster.Members(func(x *roster.Member) bool { return x.Role == roster.Player }) {
+	isPlayer := func(x *roster.Member) bool { return x.Role == roster.Player }
+	for _, x := range l.roster.Members(isPlayer) {
 		p := playerOfMember(x)
 		switch x.State {
 		case roster.Present:
@@ -208,7 +209,8 @@ func (m *savedMatch) restoreMembers(l *loop) error {
 		}
 		return members[p.Session]
 	}
-	for state, all := range [][]partyPlayer{roster.Accepted: m.accepted, roster.Present: m.present} {
+	byState := [][]partyPlayer{roster.Accepted: m.accepted, roster.Present: m.present}
+	for state, all := range byState {
 		for _, p := range all {
 			member(p.Player).State = roster.State(state)
 			member(p.Player).Party = p.partyID()

@@ -50,7 +50,9 @@ var (
 		"the player has a seat in this match: join it, or leave it before watching")
 )
 
-func (g gateway) find(ctx context.Context, c *grid.Caller, r *FindRequest) (found PlayReply, _ error) {
+func (g gateway) find(
+	ctx context.Context, c *grid.Caller, r *FindRequest,
+) (found PlayReply, _ error) {
 	err := lobby.Guess(&g.Services, c, func() error {
 		key, err := g.keyOfCode(ctx, r.Module, r.Code)
 		if err == nil {
@@ -62,7 +64,9 @@ func (g gateway) find(ctx context.Context, c *grid.Caller, r *FindRequest) (foun
 	return found, err
 }
 
-func (g gateway) watch(ctx context.Context, c *grid.Caller, r *WatchRequest) (reply JoinReply, _ error) {
+func (g gateway) watch(
+	ctx context.Context, c *grid.Caller, r *WatchRequest,
+) (reply JoinReply, _ error) {
 	if g.Matches == nil {
 		return reply, errNotFound
 	}
