@@ -18,8 +18,8 @@ import (
 // gets an input back, or sees that the slot has another leader, it makes a detour:
 //
 //  1. It holds the slot's newer inputs.
-//  2. It asks the previous host for the rest. Messages between two nodes keep their order, so it has
-//     all of them when the answer arrives.
+//  2. It asks the previous host for the rest. Messages between two nodes keep their order, so it
+//     has all of them when the answer arrives.
 //  3. It delivers them and the held ones to the leader, which first takes over the slot's matches.
 //  4. It sends directly again.
 //
@@ -52,8 +52,8 @@ type detour struct {
 	newer    []byte
 }
 
-// hold keeps an event whose slot's leader is not its target. It returns false if the caller may send
-// the event after all.
+// hold keeps an event whose slot's leader is not its target. It returns false if the caller may
+// send the event after all.
 func (d *detours) hold(slot grid.Slot, leader uint32, event []byte) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -156,7 +156,8 @@ func (d *detours) deliver(ctx context.Context, slot grid.Slot, leader uint32) bo
 	if previous != 0 {
 		recalling, cancel := context.WithTimeout(ctx, unreachableMax)
 		// A node that does not answer has lost its inputs.
-		_, _ = h.ask(recalling, previous, pack.AppendBool(slotMessage(askRecall, slot), previous != leader))
+		_, _ = h.ask(recalling, previous,
+			pack.AppendBool(slotMessage(askRecall, slot), previous != leader))
 		cancel()
 	}
 	if previous == leader && !d.isReady(ctx, slot, leader) {
@@ -172,7 +173,8 @@ func (d *detours) deliver(ctx context.Context, slot grid.Slot, leader uint32) bo
 		return true
 	}
 	e := fault.Of(err)
-	if e.Code == fault.Unavailable && e.Unknown || ctx.Err() != nil {
+	isUnanswered := e.Code == fault.Unavailable && e.Unknown
+	if isUnanswered || ctx.Err() != nil {
 		return false // they may have arrived
 	}
 	d.mu.Lock()
@@ -182,8 +184,8 @@ func (d *detours) deliver(ctx context.Context, slot grid.Slot, leader uint32) bo
 	return e.Code == fault.Unimplemented // a host at level 7 gets them from end
 }
 
-// isReady tries an empty delivery. A leader that has returned or refused inputs may be stopping, and
-// inputs that are on their way when it exits cannot be sent again.
+// isReady tries an empty delivery. A leader that has returned or refused inputs may be stopping,
+// and inputs that are on their way when it exits cannot be sent again.
 func (d *detours) isReady(ctx context.Context, slot grid.Slot, leader uint32) bool {
 	_, err := d.host.ask(ctx, leader, pack.AppendBytes(slotMessage(askDeliver, slot), nil))
 	return err == nil || fault.CodeOf(err) == fault.Unimplemented
@@ -222,7 +224,7 @@ func slotMessage(what byte, slot grid.Slot) []byte {
 	return pack.AppendUint(newMessage(what, grid.ID{}, 2), uint64(slot))
 }
 
-// recall answers step 2. If the slot has another leader, its paused matches return a node's inputs.
+// recall answers step 2. If the slot has moved, its paused matches return a node's inputs.
 func (h *Host) recall(slot grid.Slot, node uint32, hasMoved bool) {
 	h.detours.fences.lift(slotOfNode{slot, node})
 	if !hasMoved {

@@ -28,7 +28,8 @@ type slotOfNode struct {
 
 // noteReturned raises a fence, unless an older node might never lift it.
 func (h *Host) noteReturned(id grid.ID, node uint32) {
-	if h.calls.Load() != nil && h.slots().AtLevel(detourLevel) {
+	isConnected := h.calls.Load() != nil && h.slots() != nil
+	if isConnected && h.slots().AtLevel(detourLevel) {
 		h.detours.fences.raise(slotOfNode{grid.SlotOf(match.Key(id)), node}, id)
 	}
 }

@@ -146,7 +146,8 @@ func (b *inbox) takeOverflows() map[grid.SessionID]int {
 func (b *inbox) reserve(from grid.SessionID, event []byte) bool {
 	own := b.counts[from]
 	own.Count++
-	if b.spectators[from] && (own.Count > spectatorInputsMax || len(event) > spectatorEventBytesMax) {
+	exceedsSpectatorQuota := own.Count > spectatorInputsMax || len(event) > spectatorEventBytesMax
+	if exceedsSpectatorQuota && b.spectators[from] {
 		return false
 	}
 	large := b.large
