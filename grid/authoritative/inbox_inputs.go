@@ -146,8 +146,8 @@ func (b *inbox) takeOverflows() map[grid.SessionID]int {
 func (b *inbox) reserve(from grid.SessionID, event []byte) bool {
 	own := b.counts[from]
 	own.Count++
-	isMoreThanReports := own.Count > spectatorInputsMax || len(event) > spectatorEventBytesMax
-	if isMoreThanReports && b.spectators[from] {
+	exceedsSpectatorQuota := own.Count > spectatorInputsMax || len(event) > spectatorEventBytesMax
+	if exceedsSpectatorQuota && b.spectators[from] {
 		return false
 	}
 	large := b.large
