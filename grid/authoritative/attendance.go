@@ -15,9 +15,10 @@ import (
 // attendance keeps the roster in line with the match's stream, and tells the handler. It reads the
 // stream whenever that may have changed, because a leader change can lose join and leave events.
 type attendance struct {
-	l       *loop
-	isStale bool // sessions may have joined or left since the last read
-	hasRead bool // this host has read the stream
+	l           *loop
+	isStale     bool // sessions may have joined or left since the last read
+	hasRead     bool // this host has read the stream
+	failedReads int  // in a row
 	// lacksHeldSeats is set while a match resumes whose checkpoint leaves those to the handler.
 	lacksHeldSeats bool
 }
@@ -71,11 +72,13 @@ func (a *attendance) sync() {
 	stream, err := a.readStream(l.rules.MaxSpectators > 0 || l.roster.Spectators() > 0)
 	a.isStale = err != nil // so that a failed read is repeated
 	if err != nil {
+		a.noteFailedRead(err)
 		for s := range wentAway {
 			l.inbox.noteAway(s)
 		}
 		return
 	}
+	a.failedReads = 0
 	a.expire(l.clock.now())
 	// Leaves come before joins, so that the handler has freed their seats when it decides.
 	left := a.noteLeaves(l.roster.Missing(stream))
@@ -87,6 +90,16 @@ func (a *attendance) sync() {
 	l.joins.welcome(newcomers, stream)
 	a.syncAway(stream, wentAway)
 	l.record.Size = l.roster.Players()
+}
+
+// noteFailedRead logs a failure that lasts. A few are usual while the slot's leader changes.
+func (a *attendance) noteFailedRead(err error) {
+	const usualFailures = 32
+	a.failedReads++
+	if a.failedReads >= usualFailures && isLogged(a.failedReads) {
+		a.l.log().Warn("a match cannot read its players, so nobody joins or leaves it",
+			"times", a.failedReads, "error", err)
+	}
 }
 
 // expire applies the roster's deadlines. It must not run during a step.
