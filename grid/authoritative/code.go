@@ -39,6 +39,12 @@ func (o *Origin) Outdated() bool {
 // IsStuck reports whether the match has failed to take the active version.
 func (o *Origin) IsStuck() bool { return o.Refusal != "" && o.Refused == o.Active() }
 
+// AwaitsDeploy reports whether the match is about to try the active version. Its number must be
+// higher, because a match can move to a node that has not loaded a deploy yet.
+func (o *Origin) AwaitsDeploy() bool {
+	return o.TakesDeploys && o.Outdated() && !o.IsStuck() && o.Active().Version > o.Version()
+}
+
 func (o *Origin) release() {
 	if o != nil && o.Release != nil {
 		o.Release()
@@ -153,20 +159,16 @@ func (c *code) dropHandler() {
 }
 
 // followDeploy continues a match with Rules.TakesDeploys under a newer version, if there is one.
-// Its number must be higher, because a match can move to a node that has not loaded a deploy yet.
 func (c *code) followDeploy() {
 	l := c.l
 	if !l.rules.TakesDeploys || l.endErr != nil {
 		return
 	}
 	old := c.origin.Load()
-	if old == nil || !old.Outdated() || old.IsStuck() {
+	if old == nil || !old.AwaitsDeploy() {
 		return
 	}
 	active := old.Active()
-	if active.Version <= old.Version() {
-		return
-	}
 	handler, idle := l.handler, l.ticker.idle
 	undo := l.prepareUndo()
 	l.output.isTrial = true
@@ -216,7 +218,10 @@ func (c *code) restoreWithActive() error {
 	if shares(handler) != l.sharing.isOn() { // the players have learned that when they joined
 		return errors.New("only one of the two versions shares its state")
 	}
-	return handler.Restore(l.tick, l.settings(), state)
+	if err := handler.Restore(l.tick, l.settings(), state); err != nil {
+		return err
+	}
+	return l.sharing.try() // it fails first if Restore has not converted the state
 }
 
 // adopt applies the rules of the handler that a deploy has brought.

@@ -21,6 +21,7 @@ import (
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/party"
+	"github.com/thronggrid/throng/grid/session"
 )
 
 // PlayRequest finds an open match or creates one, and reserves seats in it for 15 seconds. Players
@@ -84,6 +85,9 @@ const (
 	// refusalsMax is how many matches may refuse the players before they get a new one. It is high,
 	// because running games that are not locked come before the match in which somebody waits.
 	refusalsMax = 32
+	// failedStartsMax is how many new matches may end before they have seated the players. One may
+	// have been lost with its node, but a handler that fails at once would do so each time.
+	failedStartsMax = 3
 )
 
 // creation determines whether a seeker creates a match.
@@ -102,7 +106,9 @@ type seeker struct {
 	create       CreateRequest
 	creator      rate.Key // the player who is charged for a new match
 	creates      creation
-	cannotCreate error // why the params do not suffice for a new match
+	cannotCreate error   // why the params do not suffice for a new match
+	newMatch     grid.ID // the latest one that it has offered to the lobby
+	failedStarts int
 
 	applicant *Applicant // the join attempt that will follow, if it is known
 	asksFirst bool       // a match must accept the applicant before it gives out seats
@@ -338,6 +344,12 @@ func (s *seeker) find(ctx context.Context) (grid.ID, error) {
 		if releaseErr != nil {
 			return grid.ID{}, releaseErr
 		}
+		if ended && a.Match == s.newMatch {
+			s.failedStarts++
+		}
+		if s.failedStarts == failedStartsMax {
+			return grid.ID{}, session.Failed.Err()
+		}
 		anotherMayAccept := ended || refused
 		wasLastAttempt := s.request.Fresh
 		if !anotherMayAccept || wasLastAttempt {
@@ -386,6 +398,7 @@ func (s *seeker) assignNew(ctx context.Context) (lobby.Assignment, error) {
 	}
 	r := s.request
 	r.Candidate = s.Matches.Place(ctx, s.create.Module)
+	s.newMatch = r.Candidate
 	a, err := lobby.Assign(ctx, s.Calls, r)
 	choseAnother := err == nil && a.Match != r.Candidate
 	exists := choseAnother || errors.Is(err, lobby.ErrFull)

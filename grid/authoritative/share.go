@@ -177,6 +177,22 @@ func (s *sharing) share(at int64) {
 	}
 }
 
+// try runs the handler's Share for the seated players, and sends nothing.
+func (s *sharing) try() error {
+	l := s.l
+	if s.hub == nil {
+		return nil
+	}
+	sharer := l.handler.(Sharer)
+	decimals, _ := sharer.Shares()
+	hub := share.NewHub(share.Options{Decimals: decimals, Rate: l.record.Rate,
+		Send: func(int64, []byte, []grid.SessionID) {}})
+	for _, m := range l.roster.Members((*roster.Member).IsSeated) {
+		hub.Join(m.Session, m.User)
+	}
+	return hub.Tick(l.tick, l.host.Clock.Micros()/1000, false, sharer.Share)
+}
+
 // SharedParts describes what a match shared in its latest tick.
 type SharedParts struct {
 	Parts []share.PartInfo `json:"parts"` // the first 2,000

@@ -7,8 +7,10 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/script/module"
 	"github.com/thronggrid/throng/netio/admin"
@@ -52,6 +54,7 @@ type outdatedReport struct {
 	Stuck      []admin.VersionedMatch `json:",omitempty"`
 	StuckTotal int                    `json:",omitempty"`
 	Refusal    string                 `json:",omitempty"` // the error of one of them
+	Switching  bool                   `json:",omitempty"` // some are about to try the deploy
 }
 
 func (n *Node) outdatedMatches() outdatedReport {
@@ -71,11 +74,28 @@ func (n *Node) outdatedMatches() outdatedReport {
 				r.Stuck = append(r.Stuck, named)
 			}
 		case origin.TakesDeploys:
+			r.Switching = r.Switching || origin.AwaitsDeploy()
 		case authoritative.IsFromStartup(id) && len(r.Startup) < matchesNamedMax:
 			r.Startup = append(r.Startup, named)
 		}
 	}
 	return r
+}
+
+// awaitSwitchingMatches waits briefly for the matches that take a deploy, so that its report does
+// not name them as outdated.
+func (n *Node) awaitSwitchingMatches(ctx context.Context) {
+	const pause, tries = 200 * time.Millisecond, 25
+	isSwitching := func(r outdatedReport) bool { return r.Switching }
+	for range tries {
+		reports, _ := gather[outdatedReport](ctx, n, topicOutdated, nil)
+		if !slices.ContainsFunc(slices.Collect(maps.Values(reports)), isSwitching) {
+			return
+		}
+		if clock.Sleep(ctx, n.clock, pause) != nil {
+			return
+		}
+	}
 }
 
 // describeOutdatedMatches adds the earlier versions that still have matches to m. It warns of the

@@ -28,6 +28,7 @@ func (n *Node) rollBackModules(ctx context.Context, version uint64) (admin.Modul
 	if err != nil {
 		return admin.Modules{Restored: to}, err
 	}
+	n.awaitSwitchingMatches(ctx)
 	m, err := n.modules(ctx, false)
 	m.Restored = to
 	m.Warnings = slices.Clone(m.Warnings)

@@ -94,6 +94,7 @@ func (n *Node) modules(ctx context.Context, reload bool) (m admin.Modules, err e
 		if err := n.scripts.Reload(ctx); err != nil {
 			return m, err
 		}
+		n.awaitSwitchingMatches(ctx)
 	}
 	s, err := n.scripts.Status(ctx)
 	m = admin.Modules{Version: s.Version, Modules: append([]string{}, s.Modules...),

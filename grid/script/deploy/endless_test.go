@@ -17,6 +17,10 @@ var arenas = map[string]string{
 				match.state.restored += "NAME";
 				if ("NAME" === "X") throw new Error("no such state");
 			},
+			share(state) {
+				if ("NAME" === "S") throw new Error("no such state");
+				return { signals: state.signals };
+			},
 			signal: ({ state }) => ["NAME", ++state.signals, state.restored].join(" "),
 		}) });`,
 	"Lua": `local throng = require("throng")
@@ -26,6 +30,10 @@ var arenas = map[string]string{
 			restore = function(match)
 				match.state.restored = match.state.restored .. "NAME"
 				if "NAME" == "X" then error("no such state") end
+			end,
+			share = function(state)
+				if "NAME" == "S" then error("no such state") end
+				return { signals = state.signals }
 			end,
 			signal = function(match)
 				match.state.signals = match.state.signals + 1
@@ -62,21 +70,25 @@ func TestEndlessMatchTakesEachDeploy(t *testing.T) {
 	})
 }
 
-func TestEndlessMatchKeepsItsCodeIfRestoreThrows(t *testing.T) {
-	withArena(t, func(one *node, id grid.ID, version func(string) string) {
-		one.reload(version("X"))
-		one.pass(10)
-		one.wantAnswer(id, "", "A 2 ")
-		if origin := one.originOf(id); !origin.IsStuck() || !strings.Contains(origin.Refusal, "no such state") {
-			one.Errorf("the operator is told %q", origin.Refusal)
-		}
-		if tries := strings.Count(one.log.String(), "level=ERROR"); tries != 1 {
-			one.Errorf("the failure was logged %d times:\n%s", tries, one.log.String())
-		}
-		one.reload(version("B"))
-		one.pass(3)
-		one.wantAnswer(id, "", "B 3 B")
-	})
+func TestEndlessMatchKeepsItsCodeIfTheNewOneThrows(t *testing.T) {
+	for callback, name := range map[string]string{"restore": "X", "share": "S"} {
+		t.Run(callback, func(t *testing.T) {
+			withArena(t, func(one *node, id grid.ID, version func(string) string) {
+				one.reload(version(name))
+				one.pass(10)
+				one.wantAnswer(id, "", "A 2 ")
+				if origin := one.originOf(id); !origin.IsStuck() || !strings.Contains(origin.Refusal, "no such state") {
+					one.Errorf("the operator is told %q", origin.Refusal)
+				}
+				if tries := strings.Count(one.log.String(), "level=ERROR"); tries != 1 {
+					one.Errorf("the failure was logged %d times:\n%s", tries, one.log.String())
+				}
+				one.reload(version("B"))
+				one.pass(3)
+				one.wantAnswer(id, "", "B 3 B")
+			})
+		})
+	}
 }
 
 func TestEndlessMatchTakesADeployAfterAMove(t *testing.T) {

@@ -326,3 +326,18 @@ func TestStrangersGoToTheActiveVersion(t *testing.T) {
 		}
 	})
 }
+
+func TestPlayGivesUpOnAHandlerThatFailsAtOnce(t *testing.T) {
+	withMatches(t, func(c *cluster) {
+		one := c.start(1, `import { defineMatch, serve } from "throng";
+			export const InitModule = serve({ main: defineMatch({
+				state: () => ({}), share: (s) => ({ x: s.at.x }) }) });`)
+		_, err := call.Do(c.Context(), one.calls, backend, authoritative.Play,
+			&authoritative.PlayRequest{Module: "main", Users: []grid.ID{{1}}})
+		// The seat may be confirmed just before the match fails.
+		isRight := err == nil || fault.Of(err).Reason == "match.failed"
+		if failed := one.host.Stats().Failed; !isRight || failed > 3 {
+			c.Errorf("%v, after %d matches", err, failed)
+		}
+	})
+}
