@@ -36,8 +36,8 @@ var (
 // member returns the applicant as the roster records it.
 func (a *Applicant) member(role roster.Role, state roster.State) roster.Member {
 	return roster.Member{Session: a.Session, User: a.User, Name: a.Username, Role: role,
-		State: state, Attempt: roster.Attempt{Peer: a.Peer, Metadata: a.Metadata, Party: a.party,
-			Paced: a.paced, Movable: a.movable}}
+		State: state, Peer: a.Peer, Metadata: a.Metadata, Party: a.party,
+		Paced: a.paced, Movable: a.movable}
 }
 
 func applicantOf(m *roster.Member) *Applicant {

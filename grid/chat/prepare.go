@@ -134,8 +134,8 @@ func (p preparer) history(
 	c *grid.Caller, in *pack.Cursor, n int, out []byte,
 ) (key, body []byte, err error) {
 	var buf grid.KeyBuffer
-	q := historyQuery{archive: p.archive, viewer: viewer{c.User, c.Server}}
-	q.withChange = p.services.AtLevel(changeLevel)
+	q := historyQuery{archive: p.archive, viewer: viewer{c.User, c.Server},
+		withChange: p.services.AtLevel(changeLevel)}
 	if q.key, err = readChannelKey(in, n, 3, buf[:0]); err == nil {
 		q.from = in.Uint()
 		q.limit, err = readLimit(in)
@@ -154,8 +154,7 @@ func (p preparer) info(
 	_ *grid.Caller, in *pack.Cursor, n int, out []byte,
 ) (key, body []byte, err error) {
 	var buf grid.KeyBuffer
-	q := infoQuery{archive: p.archive}
-	q.withChange = p.services.AtLevel(changeLevel)
+	q := infoQuery{archive: p.archive, withChange: p.services.AtLevel(changeLevel)}
 	if q.key, err = readChannelKey(in, n, 1, buf[:0]); err != nil {
 		return nil, out, err
 	}

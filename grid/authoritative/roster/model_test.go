@@ -188,10 +188,10 @@ func drawSession(t *rapid.T) grid.SessionID {
 
 func TestModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		x := &run{roster: New(), now: 1, clones: map[*Roster]string{}, model: model{
+		x := &run{roster: New(), now: 1, clones: map[*Roster]string{},
 			stream: map[grid.SessionID]Listing{}, present: map[grid.SessionID]Role{},
 			asked: map[grid.SessionID]request{}, kicked: map[grid.SessionID]bool{}, away: map[grid.SessionID]bool{},
-			deadline: map[grid.ID]int64{}, held: map[grid.ID]bool{}}}
+			deadline: map[grid.ID]int64{}, held: map[grid.ID]bool{}}
 		t.Repeat(map[string]func(*rapid.T){
 			"ask": x.ask, "sync": x.sync, "sync again": x.sync, "kick": x.kick, "wait": x.wait,
 			"away": func(t *rapid.T) {

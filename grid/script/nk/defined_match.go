@@ -284,7 +284,7 @@ func (c Call) readDefinedState(saved Table) defined.State {
 		field := seat.Table.Field
 		p := c.presenceOf(field("presence"))
 		s.Players = append(s.Players, defined.SavedPlayer{
-			Player:  defined.Player{User: p.User, Name: p.Name, Away: field("away").Truthy},
+			User: p.User, Name: p.Name, Away: field("away").Truthy,
 			Session: p.Session, LeavesAt: int64(field("leaves_at").Number)})
 	}
 	timers := saved.Field("timers").Table
