@@ -127,6 +127,8 @@ func (a *attendance) noteLeaves(missing []*roster.Member) (left []Leaver) {
 			a.holdBriefly(m)
 		case a.wasLost(m, d.Departure):
 			a.holdLost(m)
+		case d.Ended && m.Away: // the player, or the game's server code, may be logging in again
+			a.holdBriefly(m)
 		}
 	}
 	return left
