@@ -3,6 +3,7 @@ package languages_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
@@ -44,17 +45,21 @@ var backend = grid.Caller{Server: true}
 type casino struct {
 	*testing.T
 	shards  *slottest.Shards
-	runtime *script.Runtime
-	node    *process
-	id      grid.ID
-	ada     grid.Caller
+	visited grid.SlotSet // has the slots of the visitors' matches
+	// slotsOffset is how far the slots' clock is ahead of the test's, in µs.
+	slotsOffset int64
+	runtime     *script.Runtime
+	node        *process
+	id          grid.ID
+	ada         grid.Caller
 
 	// writes counts the moments just before and after the host's writes. It crashes at crashAt.
 	writes, crashAt atomic.Int64
 	databaseIsDown  atomic.Bool
 
-	mu    sync.Mutex
-	shown []match.DataEvent
+	mu       sync.Mutex
+	shown    []match.DataEvent
+	visitors []*visitor
 }
 
 // process is one life of the node. It implements the host's Gateways and Calls.
@@ -69,7 +74,9 @@ type process struct {
 func inCasino(t *testing.T, language string, test func(*casino)) {
 	synctest.Test(t, func(t *testing.T) {
 		c := &casino{T: t, shards: slottest.New()}
+		c.slotsOffset = c.shards.Clock().Micros() - time.Now().UnixMicro()
 		c.load(language)
+		defer time.Sleep(time.Second) // esbuild leaves a goroutine that sleeps briefly
 		c.restart()
 		defer func() { c.node.host.Close(context.Background()) }()
 		c.ada = c.player("ada")
@@ -89,7 +96,10 @@ func (c *casino) load(language string) {
 	options := script.Options{Log: slog.New(slog.DiscardHandler)}
 	readers := map[string]script.Languages{"TypeScript": {js.Read}, "Lua": {lua.Read}}[language]
 	if language == "Go" {
-		options.Go = goProgram(c, func(i runtime.Initializer) error { return golang.Serve(i, "casino", goCasino) })
+		options.Go = goProgram(c, func(i runtime.Initializer) error {
+			return errors.Join(golang.Serve(i, "casino", goCasino), golang.Serve(i, "arena", goArena),
+				golang.Serve(i, "duel", goDuel))
+		})
 	}
 	modules, err := readers.Read(script.Directory{FS: os.DirFS("testdata/casino")})
 	c.must(err)
@@ -105,7 +115,7 @@ func (c *casino) restart() {
 		old.host.Close(context.Background())
 	}
 	p.host = authoritative.NewHost(authoritative.Options{Cluster: loneNode{life: p.life}, Gateways: p,
-		Open: c.runtime.OpenMatch, Rules: c.runtime.MatchRules, Clock: clock.Real(),
+		Open: c.runtime.OpenMatch, Rules: c.runtime.MatchRules, Clock: clock.Real(), SessionGrace: sessionGrace,
 		Log: slog.New(slog.NewTextHandler(c.Output(), nil))})
 	p.Client = c.shards.Client(func(s *grid.Services) { s.Matches = p.host })
 	c.node = p
@@ -179,6 +189,7 @@ func (p *process) Forward(e *grid.Effects) {
 		data, err := match.DecodeDataEvent(new(pack.NewCursor(slices.Clone(e.Of(push.Body)))))
 		if err == nil && !p.isDead.Load() {
 			p.shown = append(p.shown, data)
+			p.noteRecipients(data, e.Of(push.Audience))
 		}
 	}
 }

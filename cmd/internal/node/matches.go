@@ -7,8 +7,10 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/script/module"
 	"github.com/thronggrid/throng/netio/admin"
@@ -48,6 +50,11 @@ func firstIDs(ids []string, limit int) []string {
 type outdatedReport struct {
 	Counts  map[uint64]int         // by version
 	Startup []admin.VersionedMatch // at most matchesNamedMax that the modules created while loading
+	// Stuck has at most matchesNamedMax of the StuckTotal that have failed to take the deploy.
+	Stuck      []admin.VersionedMatch `json:",omitempty"`
+	StuckTotal int                    `json:",omitempty"`
+	Refusal    string                 `json:",omitempty"` // the error of one of them
+	Switching  bool                   `json:",omitempty"` // some are about to try the deploy
 }
 
 func (n *Node) outdatedMatches() outdatedReport {
@@ -58,12 +65,37 @@ func (n *Node) outdatedMatches() outdatedReport {
 		}
 		version := origin.Version()
 		r.Counts[version]++
-		if authoritative.IsFromStartup(id) && len(r.Startup) < matchesNamedMax {
-			r.Startup = append(r.Startup,
-				admin.VersionedMatch{ID: match.Name(id), Module: origin.Module, Version: version})
+		named := admin.VersionedMatch{ID: match.Name(id), Module: origin.Module, Version: version}
+		switch {
+		case origin.IsStuck():
+			r.StuckTotal++
+			r.Refusal = origin.Refusal
+			if len(r.Stuck) < matchesNamedMax {
+				r.Stuck = append(r.Stuck, named)
+			}
+		case origin.TakesDeploys:
+			r.Switching = r.Switching || origin.AwaitsDeploy()
+		case authoritative.IsFromStartup(id) && len(r.Startup) < matchesNamedMax:
+			r.Startup = append(r.Startup, named)
 		}
 	}
 	return r
+}
+
+// awaitSwitchingMatches waits briefly for the matches that take a deploy, so that its report does
+// not name them as outdated.
+func (n *Node) awaitSwitchingMatches(ctx context.Context) {
+	const pause, tries = 200 * time.Millisecond, 25
+	isSwitching := func(r outdatedReport) bool { return r.Switching }
+	for range tries {
+		reports, _ := gather[outdatedReport](ctx, n, topicOutdated, nil)
+		if !slices.ContainsFunc(slices.Collect(maps.Values(reports)), isSwitching) {
+			return
+		}
+		if clock.Sleep(ctx, n.clock, pause) != nil {
+			return
+		}
+	}
 }
 
 // describeOutdatedMatches adds the earlier versions that still have matches to m. It warns of the
@@ -74,9 +106,12 @@ func (n *Node) describeOutdatedMatches(ctx context.Context, log module.Log, m *a
 	}
 	reports, _ := gather[outdatedReport](ctx, n, topicOutdated, nil)
 	counts := map[uint64]int{}
-	var startup []admin.VersionedMatch
+	var all outdatedReport
 	for _, r := range reports {
-		startup = append(startup, r.Startup...)
+		all.Startup = append(all.Startup, r.Startup...)
+		all.Stuck = append(all.Stuck, r.Stuck...)
+		all.StuckTotal += r.StuckTotal
+		all.Refusal = cmp.Or(all.Refusal, r.Refusal)
 		for version, count := range r.Counts {
 			counts[version] += count
 		}
@@ -94,9 +129,14 @@ func (n *Node) describeOutdatedMatches(ctx context.Context, log module.Log, m *a
 				"kept, so its matches get the active code if they move or restart", version))
 		}
 	}
-	if len(startup) > 0 {
+	if len(all.Stuck) > 0 {
+		m.Warnings = append(m.Warnings, fmt.Sprintf("these matches could not take the deploy, and "+
+			"keep their earlier code until the next one: %s. One error is: %s",
+			nameMatches(all.Stuck, all.StuckTotal), all.Refusal))
+	}
+	if len(all.Startup) > 0 {
 		m.Warnings = append(m.Warnings, "these matches were created at startup, and keep their "+
-			"earlier code until 'throng admin match end' ends them: "+nameMatches(startup, 0))
+			"earlier code until 'throng admin match end' ends them: "+nameMatches(all.Startup, 0))
 	}
 }
 

@@ -53,7 +53,7 @@ func (v hostView) Call(to uint32, message []byte, done func([]byte, error)) {
 		done(nil, fault.New(fault.Unavailable, "the node is dead"))
 		return
 	}
-	host.Take(message, func(answer []byte) { done(answer, nil) })
+	host.Take(v.node.number, message, func(answer []byte) { done(answer, nil) })
 }
 
 // kill stops a node without a handover or a last checkpoint.
@@ -186,14 +186,17 @@ func named(name any) string {
 		match_signal = function(_, _, _, state) return state, "%v" end }`, name)
 }
 
-func (n *node) versionOf(id grid.ID) uint64 {
+func (n *node) originOf(id grid.ID) authoritative.Origin {
 	for other, origin := range n.host.Origins {
 		if other == id {
-			return origin.Version()
+			return origin
 		}
 	}
-	return 0
+	n.Fatalf("the match does not run on node %d", n.number)
+	return authoritative.Origin{}
 }
+
+func (n *node) versionOf(id grid.ID) uint64 { return n.originOf(id).Version() }
 
 // TestMatchKeepsItsNumber checks the source of a match's writes, also if its files are deployed twice or rolled back.
 func TestMatchKeepsItsNumber(t *testing.T) {
@@ -320,6 +323,21 @@ func TestStrangersGoToTheActiveVersion(t *testing.T) {
 		one.wantAnswer(play(4, ""), "", "new")
 		if play(1, "") != public || play(5, "abc") != private {
 			c.Error("a player with a seat or the code has got another match")
+		}
+	})
+}
+
+func TestPlayGivesUpOnAHandlerThatFailsAtOnce(t *testing.T) {
+	withMatches(t, func(c *cluster) {
+		one := c.start(1, `import { defineMatch, serve } from "throng";
+			export const InitModule = serve({ main: defineMatch({
+				state: () => ({}), share: (s) => ({ x: s.at.x }) }) });`)
+		_, err := call.Do(c.Context(), one.calls, backend, authoritative.Play,
+			&authoritative.PlayRequest{Module: "main", Users: []grid.ID{{1}}})
+		// The seat may be confirmed just before the match fails.
+		isRight := err == nil || fault.Of(err).Reason == "match.failed"
+		if failed := one.host.Stats().Failed; !isRight || failed > 3 {
+			c.Errorf("%v, after %d matches", err, failed)
 		}
 	})
 }

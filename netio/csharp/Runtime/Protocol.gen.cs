@@ -97,6 +97,8 @@ namespace Throng
         public const string MatchFinished = "match.finished";
 /// <summary>The match is full, or admits no more players.</summary>
         public const string MatchFull = "match.full";
+/// <summary>The player has a seat in this match: join it, or leave it before watching.</summary>
+        public const string MatchHasSeat = "match.has_seat";
 /// <summary>The match's handler could not add the player.</summary>
         public const string MatchJoinFailed = "match.join_failed";
 /// <summary>The player was removed from the match.</summary>
@@ -104,6 +106,8 @@ namespace Throng
 /// <summary>The match has no seat for this player: it is full or locked, or needs its
         /// code.</summary>
         public const string MatchNoSeat = "match.no_seat";
+/// <summary>The match has no room for this spectator, or its definition admits none.</summary>
+        public const string MatchNoSpectators = "match.no_spectators";
 /// <summary>The player was waiting alone, and now has a seat with others: call play
         /// again.</summary>
         public const string MatchReseated = "match.reseated";
@@ -413,7 +417,7 @@ namespace Throng
     public sealed partial class AuthoritativePlayReply
     {
         public Guid Id { get; internal set; } = Guid.Empty;
-/// <summary>The match's code, in upper case and without spaces.</summary>
+/// <summary>The match's code, in upper case, without spaces or hyphens.</summary>
         public string Code { get; internal set; } = "";
 
         internal static AuthoritativePlayReply Decode(Reader r)
@@ -1051,8 +1055,9 @@ namespace Throng
         }
     }
 
-/// <summary>Says who hosts a match. It is pushed when it changes, and to a session that enters or
-    /// returns. Keep the one with the highest term.</summary>
+/// <summary>Says who hosts a match, and with which settings. It is pushed when it changes, and to a
+    /// session that enters or returns. Keep the host with the highest term, and the settings with
+    /// the highest revision.</summary>
     public sealed partial class HostedHost
     {
         public StreamId Stream { get; internal set; } = default;
@@ -1060,6 +1065,14 @@ namespace Throng
         public ulong? Session { get; internal set; } = null;
 /// <summary>1 for the creator, and higher after each change of the host.</summary>
         public long Term { get; internal set; } = 0;
+/// <summary>Higher after each change of the settings; 0 if the following fields are
+        /// missing.</summary>
+        public long Revision { get; internal set; } = 0;
+/// <summary>New players may join.</summary>
+        public bool Open { get; internal set; } = false;
+        public bool Public { get; internal set; } = false;
+        public string Label { get; internal set; } = "";
+        public long Limit { get; internal set; } = 0;
 
         internal static HostedHost Decode(Reader r)
         {
@@ -1068,7 +1081,12 @@ namespace Throng
             v.Stream = r.Stream();
             if (!r.Nil()) v.Session = r.Session();
             v.Term = r.Number();
-            r.Skip(n - 3);
+            if (n > 3) v.Revision = r.Number();
+            if (n > 4) v.Open = r.Bool();
+            if (n > 5) v.Public = r.Bool();
+            if (n > 6) v.Label = r.String();
+            if (n > 7) v.Limit = r.Number();
+            r.Skip(n - 8);
             return v;
         }
     }
@@ -1083,6 +1101,8 @@ namespace Throng
 /// <summary>The seats that are taken, also by absent players.</summary>
         public long Players { get; internal set; } = 0;
         public long Limit { get; internal set; } = 0;
+/// <summary>The host lets no new players in.</summary>
+        public bool Closed { get; internal set; } = false;
 
         internal static HostedListing Decode(Reader r)
         {
@@ -1093,7 +1113,8 @@ namespace Throng
             v.Label = r.String();
             v.Players = r.Number();
             v.Limit = r.Number();
-            r.Skip(n - 5);
+            if (n > 5) v.Closed = r.Bool();
+            r.Skip(n - 6);
             return v;
         }
     }
@@ -3747,7 +3768,8 @@ namespace Throng
 /// <summary>Finds an open match or creates one, and reserves seats in it for 15 seconds. Players
         /// who have a seat get that match again. Join it next.</summary>
 /// <param name="module">Name of the handler.</param>
-/// <param name="code">Players who give the same code meet; case and spaces do not count.</param>
+/// <param name="code">Players who give the same code meet; case, width, spaces and hyphens do not
+        /// count.</param>
 /// <param name="params">A JSON object for the handler, if the match is created.</param>
 /// <param name="users">For backends: the players to seat together.</param>
 /// <param name="existing">Fails unless a match has the code, instead of creating one.</param>
@@ -3769,6 +3791,33 @@ namespace Throng
                 if (n > 5) _ = except is { } v5 ? w.Field("except").Id(v5) : w.Nil();
                 if (n > 6) w.Field("existing").Bool(existing ?? false);
                 if (n > 7) w.Field("newCode").Bool(newCode ?? false);
+            }, AuthoritativePlayReply.Decode, null, cancel);
+
+/// <summary>Joins a match as a spectator.</summary>
+/// <param name="code">The match's code, if it has one.</param>
+/// <param name="paced">The client reads shared state in the binary format, and reports its
+        /// progress.</param>
+        public Task<AuthoritativeJoinReply> WatchAsync(Guid id, string? code = null, bool? paced = null, CancellationToken cancel = default) =>
+            _sender.Send("match.watch", 0x2006, Mode.Repeatable, w =>
+            {
+                var n = paced != null ? 3 : code != null ? 2 : 1;
+                w.Array(n);
+                w.Field("id").Id(id);
+                if (n > 1) w.Field("code").String(code ?? "");
+                if (n > 2) w.Field("paced").Bool(paced ?? false);
+            }, AuthoritativeJoinReply.Decode, StreamId.Match(id), cancel);
+
+/// <summary>Looks up the match that has a code. It reserves no seat.</summary>
+/// <param name="module">Name of the handler.</param>
+/// <param name="code">The match's code.</param>
+        public Task<AuthoritativePlayReply> FindCodeAsync(string module, string code, CancellationToken cancel = default) =>
+            _sender.Send("match.find_code", 0x2007, Mode.Read, w =>
+            {
+                var n = 2;
+                w.Array(n);
+                w.Field("module").String(module);
+                w.Field("code").NotEmpty(code);
+                w.Field("code").String(code);
             }, AuthoritativePlayReply.Decode, null, cancel);
     }
 
@@ -4132,7 +4181,7 @@ namespace Throng
 /// <summary>Creates a hosted match, with the caller's session as its host. Join the match by its id
         /// within 15 seconds.</summary>
 /// <param name="limit">1 to 256 players, including the host.</param>
-/// <param name="code">Case and spaces do not count; empty for an unused one.</param>
+/// <param name="code">Case, spaces and hyphens do not count; empty for an unused one.</param>
 /// <param name="label">Text or JSON that listings show and search.</param>
 /// <param name="public">The match is listed.</param>
 /// <param name="handover">A guest replaces a lost host; otherwise the match ends with its
@@ -4156,7 +4205,7 @@ namespace Throng
             }, HostedListing.Decode, "hosted", cancel);
 
 /// <summary>Looks up a hosted match by its code. Join the match by its id next.</summary>
-/// <param name="code">Case and spaces do not count.</param>
+/// <param name="code">Case, spaces and hyphens do not count.</param>
         public Task<HostedListing> FindAsync(string code, CancellationToken cancel = default) =>
             _sender.Send("hosted.find", 0x2502, Mode.Read, w =>
             {
@@ -4167,7 +4216,7 @@ namespace Throng
 
 /// <summary>Asks for a page of the public hosted matches.</summary>
 /// <param name="query">A filter on the labels, such as +label.map:cave.</param>
-/// <param name="open">Only matches with a free seat.</param>
+/// <param name="open">Only matches that have a free seat and are not closed.</param>
 /// <param name="limit">The page size; the default and maximum is 100.</param>
 /// <param name="cursor"><c>Next</c> from the previous page, or null.</param>
         public Task<HostedPage> ListAsync(string? query = null, bool? open = null, long? limit = null, byte[]? cursor = null, CancellationToken cancel = default) =>
@@ -4240,6 +4289,26 @@ namespace Throng
                 w.Field("id").Id(id);
                 w.Field("session").Session(session);
             }, static _ => true, "hosted", cancel);
+
+/// <summary>Changes the settings of a hosted match. Omitted settings stay as they are. Only the
+        /// host or a backend may send it.</summary>
+/// <param name="term">The term in which the caller is the host; a backend needs none.</param>
+/// <param name="open">New players may join.</param>
+/// <param name="public">The match is listed.</param>
+/// <param name="label">Text or JSON that listings show and search.</param>
+/// <param name="limit">1 to 256 players; a lower limit removes nobody.</param>
+        public Task<HostedHost> UpdateAsync(Guid id, long? term = null, bool? open = null, bool? @public = null, string? label = null, long? limit = null, CancellationToken cancel = default) =>
+            _sender.Send("hosted.update", 0x250A, Mode.Numbered, w =>
+            {
+                var n = 6;
+                w.Array(n);
+                w.Field("id").Id(id);
+                w.Field("term").Number(term ?? 0);
+                _ = open is { } v2 ? w.Field("open").Bool(v2) : w.Nil();
+                _ = @public is { } v3 ? w.Field("public").Bool(v3) : w.Nil();
+                _ = label is { } v4 ? w.Field("label").String(v4) : w.Nil();
+                _ = limit is { } v5 ? w.Field("limit").Number(v5) : w.Nil();
+            }, HostedHost.Decode, "hosted", cancel);
     }
 
     public sealed class RecoveryOperations

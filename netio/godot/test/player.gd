@@ -16,6 +16,7 @@ var announced := {} # the members according to the signals, so that the suite ch
 var calls := ThrongCancel.new()
 var matches := []
 var followed := "offline"
+var peer_room := "" # the id of the room that carries the packets of the last peer
 var world: World
 var spawner := ThrongSpawner.new()
 
@@ -81,6 +82,10 @@ func do_session():
 
 func do_tokens():
 	return client.token + " " + client.refresh_token
+
+
+func do_spectating():
+	return joined["match"].is_spectator
 
 
 func do_code():
@@ -261,6 +266,10 @@ func open(kind, target, option, cancel):
 			return await client.play_existing(target, option)
 		"playNew":
 			return await client.play_new_code(target)
+		"playMode":
+			return await client.play(target, ThrongMatch.NO_CODE, {"mode": option})
+		"watch", "watchCode":
+			return await client.watch(target, option)
 		"partyPlayNew":
 			return await joined["party"].play_new_code(target)
 		"partyPlay":
@@ -453,6 +462,7 @@ func do_peer(password = ""):
 	var peer: ThrongPeer = await joined["match"].create_peer()
 	if peer.error:
 		return peer.error
+	peer_room = peer._room.id
 	if world:
 		world.free()
 	world = World.new(peer, emit, password)
@@ -460,9 +470,19 @@ func do_peer(password = ""):
 	return peer.get_unique_id()
 
 
+func do_room():
+	return peer_room
+
+
+# Joins the room of another player's peer, without a peer.
+func do_enter_room(id):
+	joined["peers"] = await client.join_match(id)
+	return joined["peers"].error
+
+
+func do_send_to_room(hex):
+	return joined["peers"].send_data(ThrongMatch._OP_PEER, hex.hex_decode())
+
+
 func do_world(command, argument):
 	return world.call(command, argument.to_int())
-
-
-func do_hosts():
-	return joined["match"].members.filter(func(m): return m.status.begins_with("[host]")).size()

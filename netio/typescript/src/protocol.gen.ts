@@ -116,12 +116,16 @@ export type Reason =
   | "match.finished"
   /** The match is full, or admits no more players. */
   | "match.full"
+  /** The player has a seat in this match: join it, or leave it before watching. */
+  | "match.has_seat"
   /** The match's handler could not add the player. */
   | "match.join_failed"
   /** The player was removed from the match. */
   | "match.kicked"
   /** The match has no seat for this player: it is full or locked, or needs its code. */
   | "match.no_seat"
+  /** The match has no room for this spectator, or its definition admits none. */
+  | "match.no_spectators"
   /** The player was waiting alone, and now has a seat with others: call play again. */
   | "match.reseated"
   /** An operator has ended the match. */
@@ -449,6 +453,23 @@ function writeAccountUnlinkRequest(w: Writer, v: AccountUnlinkRequest): void {
   v.id == null ? w.nil() : w.field("id").string(v.id);
 }
 
+/** Looks up the match that has a code. It reserves no seat. */
+export interface AuthoritativeFindRequest {
+  /** Name of the handler. */
+  module: string;
+  /** The match's code. */
+  code: string;
+}
+
+function writeAuthoritativeFindRequest(w: Writer, v: AuthoritativeFindRequest): void {
+  checkNames(v, "module code");
+  const n = 2;
+  w.array(n);
+  w.field("module").string(v.module);
+  checkNotEmpty(v.code, "code");
+  w.field("code").string(v.code);
+}
+
 /** Asks for the directory entry of an authoritative match. */
 export interface AuthoritativeGetRequest {
   id: string;
@@ -513,7 +534,7 @@ function writeAuthoritativeJoinRequest(w: Writer, v: AuthoritativeJoinRequest): 
 /** Holds the id of the match in which the players have seats. */
 export interface AuthoritativePlayReply {
   id: string;
-  /** The match's code, in upper case and without spaces. */
+  /** The match's code, in upper case, without spaces or hyphens. */
   code: string;
 }
 
@@ -534,7 +555,7 @@ function readAuthoritativePlayReply(r: Reader): AuthoritativePlayReply {
 export interface AuthoritativePlayRequest {
   /** Name of the handler. */
   module: string;
-  /** Players who give the same code meet; case and spaces do not count. */
+  /** Players who give the same code meet; case, width, spaces and hyphens do not count. */
   code?: string;
   /** A JSON object for the handler, if the match is created. */
   params?: Json;
@@ -603,6 +624,24 @@ function readAuthoritativeSeatedEvent(r: Reader): AuthoritativeSeatedEvent {
   };
   r.skip(n - 5);
   return value;
+}
+
+/** Joins a match as a spectator. */
+export interface AuthoritativeWatchRequest {
+  id: string;
+  /** The match's code, if it has one. */
+  code?: string;
+  /** The client reads shared state in the binary format, and reports its progress. */
+  paced?: boolean;
+}
+
+function writeAuthoritativeWatchRequest(w: Writer, v: AuthoritativeWatchRequest): void {
+  checkNames(v, "id code paced");
+  const n = v.paced !== undefined ? 3 : v.code !== undefined ? 2 : 1;
+  w.array(n);
+  w.field("id").id(v.id);
+  if (n > 1) w.field("code").string(v.code ?? "");
+  if (n > 2) w.field("paced").bool(v.paced ?? false);
 }
 
 /**
@@ -1754,7 +1793,7 @@ function writeHostedApproveRequest(w: Writer, v: HostedApproveRequest): void {
 export interface HostedCreateRequest {
   /** 1 to 256 players, including the host. */
   limit: number;
-  /** Case and spaces do not count; empty for an unused one. */
+  /** Case, spaces and hyphens do not count; empty for an unused one. */
   code?: string;
   /** Text or JSON that listings show and search. */
   label?: string;
@@ -1783,7 +1822,7 @@ function writeHostedCreateRequest(w: Writer, v: HostedCreateRequest): void {
 
 /** Looks up a hosted match by its code. Join the match by its id next. */
 export interface HostedFindRequest {
-  /** Case and spaces do not count. */
+  /** Case, spaces and hyphens do not count. */
   code: string;
 }
 
@@ -1795,8 +1834,9 @@ function writeHostedFindRequest(w: Writer, v: HostedFindRequest): void {
 }
 
 /**
-* Says who hosts a match. It is pushed when it changes, and to a session that enters or returns.
- * Keep the one with the highest term.
+* Says who hosts a match, and with which settings. It is pushed when it changes, and to a session
+ * that enters or returns. Keep the host with the highest term, and the settings with the highest
+ * revision.
  */
 export interface HostedHost {
   stream: StreamId;
@@ -1804,6 +1844,13 @@ export interface HostedHost {
   session: string | null;
   /** 1 for the creator, and higher after each change of the host. */
   term: number;
+  /** Higher after each change of the settings; 0 if the following fields are missing. */
+  revision: number;
+  /** New players may join. */
+  open: boolean;
+  public: boolean;
+  label: string;
+  limit: number;
 }
 
 function readHostedHost(r: Reader): HostedHost {
@@ -1812,8 +1859,13 @@ function readHostedHost(r: Reader): HostedHost {
     stream: r.stream(),
     session: r.nil() ? null : r.session(),
     term: r.number(),
+    revision: n <= 3 ? 0 : r.number(),
+    open: n <= 4 ? false : r.bool(),
+    public: n <= 5 ? false : r.bool(),
+    label: n <= 6 ? "" : r.string(),
+    limit: n <= 7 ? 0 : r.number(),
   };
-  r.skip(n - 3);
+  r.skip(n - 8);
   return value;
 }
 
@@ -1821,7 +1873,7 @@ function readHostedHost(r: Reader): HostedHost {
 export interface HostedListRequest {
   /** A filter on the labels, such as +label.map:cave. */
   query?: string;
-  /** Only matches with a free seat. */
+  /** Only matches that have a free seat and are not closed. */
   open?: boolean;
   /** The page size; the default and maximum is 100. */
   limit?: number;
@@ -1848,6 +1900,8 @@ export interface HostedListing {
   /** The seats that are taken, also by absent players. */
   players: number;
   limit: number;
+  /** The host lets no new players in. */
+  closed: boolean;
 }
 
 function readHostedListing(r: Reader): HostedListing {
@@ -1858,8 +1912,9 @@ function readHostedListing(r: Reader): HostedListing {
     label: r.string(),
     players: r.number(),
     limit: r.number(),
+    closed: n <= 5 ? false : r.bool(),
   };
-  r.skip(n - 5);
+  r.skip(n - 6);
   return value;
 }
 
@@ -1940,6 +1995,36 @@ function writeHostedStoreRequest(w: Writer, v: HostedStoreRequest): void {
   w.field("id").id(v.id);
   w.field("term").number(v.term);
   w.field("data").bytes(v.data);
+}
+
+/**
+* Changes the settings of a hosted match. Omitted settings stay as they are. Only the host or a
+ * backend may send it.
+ */
+export interface HostedUpdateRequest {
+  id: string;
+  /** The term in which the caller is the host; a backend needs none. */
+  term?: number;
+  /** New players may join. */
+  open?: boolean | null;
+  /** The match is listed. */
+  public?: boolean | null;
+  /** Text or JSON that listings show and search. */
+  label?: string | null;
+  /** 1 to 256 players; a lower limit removes nobody. */
+  limit?: number | null;
+}
+
+function writeHostedUpdateRequest(w: Writer, v: HostedUpdateRequest): void {
+  checkNames(v, "id term open public label limit");
+  const n = 6;
+  w.array(n);
+  w.field("id").id(v.id);
+  w.field("term").number(v.term ?? 0);
+  v.open == null ? w.nil() : w.field("open").bool(v.open);
+  v.public == null ? w.nil() : w.field("public").bool(v.public);
+  v.label == null ? w.nil() : w.field("label").string(v.label);
+  v.limit == null ? w.nil() : w.field("limit").number(v.limit);
 }
 
 /**
@@ -4601,6 +4686,16 @@ export const MATCH_PLAY: Operation<AuthoritativePlayRequest, AuthoritativePlayRe
 };
 
 /** @internal */
+export const MATCH_WATCH: Operation<AuthoritativeWatchRequest, AuthoritativeJoinReply> = {
+  name: "match.watch", kind: 0x2006, mode: "repeatable", write: writeAuthoritativeWatchRequest, read: readAuthoritativeJoinReply,
+};
+
+/** @internal */
+export const MATCH_FIND_CODE: Operation<AuthoritativeFindRequest, AuthoritativePlayReply> = {
+  name: "match.find_code", kind: 0x2007, mode: "read", write: writeAuthoritativeFindRequest, read: readAuthoritativePlayReply,
+};
+
+/** @internal */
 export const PARTY_CREATE: Operation<PartySettingsRequest, void> = {
   name: "party.create", kind: 0x0d01, mode: "numbered", write: writePartySettingsRequest, read: () => {},
 };
@@ -4753,6 +4848,11 @@ export const HOSTED_CLOSE: Operation<HostedRequest, void> = {
 /** @internal */
 export const HOSTED_APPROVE: Operation<HostedApproveRequest, void> = {
   name: "hosted.approve", kind: 0x2509, mode: "numbered", write: writeHostedApproveRequest, read: () => {},
+};
+
+/** @internal */
+export const HOSTED_UPDATE: Operation<HostedUpdateRequest, HostedHost> = {
+  name: "hosted.update", kind: 0x250a, mode: "numbered", write: writeHostedUpdateRequest, read: readHostedHost,
 };
 
 /** @internal */
@@ -5111,6 +5211,12 @@ export class Operations {
      */
     play: (request: AuthoritativePlayRequest, options?: CallOptions): Promise<AuthoritativePlayReply> =>
       this.#send(MATCH_PLAY, request, options),
+    /** Joins a match as a spectator. */
+    watch: (request: AuthoritativeWatchRequest, options?: CallOptions): Promise<AuthoritativeJoinReply> =>
+      this.#send(MATCH_WATCH, request, options, `match:${request?.id}`),
+    /** Looks up the match that has a code. It reserves no seat. */
+    findCode: (request: AuthoritativeFindRequest, options?: CallOptions): Promise<AuthoritativePlayReply> =>
+      this.#send(MATCH_FIND_CODE, request, options),
   };
 
   readonly party = {
@@ -5227,6 +5333,12 @@ export class Operations {
     /** Lets a guest become a later host. Only the host or a backend may send it. */
     approve: (request: HostedApproveRequest, options?: CallOptions): Promise<void> =>
       this.#send(HOSTED_APPROVE, request, options, "hosted"),
+    /**
+* Changes the settings of a hosted match. Omitted settings stay as they are. Only the host or a
+     * backend may send it.
+     */
+    update: (request: HostedUpdateRequest, options?: CallOptions): Promise<HostedHost> =>
+      this.#send(HOSTED_UPDATE, request, options, "hosted"),
   };
 
   readonly recovery = {

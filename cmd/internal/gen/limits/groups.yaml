@@ -337,6 +337,7 @@ groups:
       - {limit: grid/hosted.WaitMax, bounds: "its wait for an absent host", hit: INVALID_ARGUMENT}
       - {limit: grid/hosted.SnapshotBytesMax, bounds: "the snapshot that its host stores", hit: INVALID_ARGUMENT}
       - {limit: grid/hosted.StoreBurstMax, bounds: "snapshots that a player stores at once, and then two a second", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/hosted.UpdateBurstMax, bounds: "changes of its settings that a player makes at once, and then two a second", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/session.HostedMatchesMax, bounds: "hosted matches that one user is in", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/lobby.GuessBurstMax, bounds: "unused codes that a player tries at once on one node, also with play, and then one every two seconds", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/hosted.MatchesPerSlotMax, bounds: "hosted matches per slot", hit: RESOURCE_EXHAUSTED}
@@ -362,6 +363,13 @@ groups:
       - {limit: grid/lobby.CodeBytesMax, bounds: "the code of a match, without spaces", hit: INVALID_ARGUMENT}
       - {limit: grid/lobby.SeatsPerSlotMax, bounds: "players who have found their match with play, per handler", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/authoritative.PlayersMax, bounds: "sessions in a match", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/authoritative.SpectatorsMax, bounds: "a definition's maxSpectators", hit: FAILED_PRECONDITION}
+      - {limit: grid/authoritative.SpectatorsPerUserMax, bounds: "one user's sessions that watch a match", hit: match.no_spectators}
+      - {limit: grid/authoritative.EmptyTimeMax, bounds: "how long a match that a player has created stays open while it is empty", hit: the match ends}
+      - {limit: grid/authoritative.EmptyPerUserMax, bounds: "one player's matches on a node that stay open after 30 s without players", hit: the next one ends}
+      - {limit: grid/authoritative.EmptyPerNodeMax, bounds: "all such matches on a node", hit: the next one ends}
+      - {limit: grid/authoritative.MatchByMax, bounds: "the options in a definition's matchBy", hit: FAILED_PRECONDITION}
+      - {limit: grid/authoritative.MatchByValueBytesMax, bounds: "the value of such an option", hit: INVALID_ARGUMENT}
       - {limit: grid/authoritative.PlayerBytesMax, bounds: "the total size of a session's waiting messages of up to 16 KiB each, per 128 of match_inputs_max", hit: dropped and counted}
       - {limit: grid/authoritative.InputBytesMax, bounds: "the total size of all such messages in a match", hit: dropped and counted}
       - {limit: grid/authoritative.LargeInputBytesMax, bounds: "the total size of the larger waiting messages in a match; a session that has 1 MiB of them can add no more", hit: dropped and counted}
@@ -622,6 +630,7 @@ none:
   - grid/group.MetadataBytesMax
   - grid/chat.ContentBytesMax
   - grid/match.DataBytesMax
+  - grid/authoritative/roster.ArrivalMax
   - grid/authoritative.ParamsBytesMax
   - grid/authoritative.BroadcastBytesMax
   - grid/authoritative.InputsPerPlayerMax

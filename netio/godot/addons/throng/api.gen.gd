@@ -285,7 +285,7 @@ class AuthoritativeJoinReply:
 class AuthoritativePlayReply:
 	extends ThrongResult
 	var id: String = ""
-## The match's code, in upper case and without spaces.
+## The match's code, in upper case, without spaces or hyphens.
 	var code: String = ""
 
 	func _read(r: Reader) -> AuthoritativePlayReply:
@@ -877,8 +877,9 @@ class GroupStanding:
 		return self
 
 
-## Says who hosts a match. It is pushed when it changes, and to a session that enters or returns.
-## Keep the one with the highest term.
+## Says who hosts a match, and with which settings. It is pushed when it changes, and to a session
+## that enters or returns. Keep the host with the highest term, and the settings with the highest
+## revision.
 class HostedHost:
 	extends ThrongResult
 	var stream: String = ""
@@ -886,6 +887,13 @@ class HostedHost:
 	var session: String = ""
 ## 1 for the creator, and higher after each change of the host.
 	var term: int = 0
+## Higher after each change of the settings; 0 if the following fields are missing.
+	var revision: int = 0
+## New players may join.
+	var open: bool = false
+	var public: bool = false
+	var label: String = ""
+	var limit: int = 0
 
 	func _read(r: Reader) -> HostedHost:
 		var n := r.array(3)
@@ -893,7 +901,17 @@ class HostedHost:
 		if not r.nil():
 			session = r.session()
 		term = r.number()
-		r.skip(n - 3)
+		if n > 3:
+			revision = r.number()
+		if n > 4:
+			open = r.boolean()
+		if n > 5:
+			public = r.boolean()
+		if n > 6:
+			label = r.string()
+		if n > 7:
+			limit = r.number()
+		r.skip(n - 8)
 		return self
 
 
@@ -907,6 +925,8 @@ class HostedListing:
 ## The seats that are taken, also by absent players.
 	var players: int = 0
 	var limit: int = 0
+## The host lets no new players in.
+	var closed: bool = false
 
 	func _read(r: Reader) -> HostedListing:
 		var n := r.array(5)
@@ -915,7 +935,9 @@ class HostedListing:
 		label = r.string()
 		players = r.number()
 		limit = r.number()
-		r.skip(n - 5)
+		if n > 5:
+			closed = r.boolean()
+		r.skip(n - 6)
 		return self
 
 
@@ -4393,7 +4415,7 @@ class MatchOperations:
 	## [br][param module]:
 ## Name of the handler.
 	## [br][param code]:
-## Players who give the same code meet; case and spaces do not count.
+## Players who give the same code meet; case, width, spaces and hyphens do not count.
 	## [br][param params]:
 ## A JSON object for the handler, if the match is created.
 	## [br][param users]:
@@ -4459,6 +4481,52 @@ class MatchOperations:
 			w.field("new_code").boolean(new_code)
 		var reply := AuthoritativePlayReply.new()
 		await _sender.send("match.play", 0x2005, Sender.Mode.REPEATABLE, w, reply, "", cancel)
+		return reply
+
+## Joins a match as a spectator.
+	## [br][param code]:
+## The match's code, if it has one.
+	## [br][param paced]:
+## The client reads shared state in the binary format, and reports its progress.
+	func watch(
+		id: String,
+		code: String = "",
+		paced: bool = false,
+		cancel: ThrongCancel = null,
+	) -> AuthoritativeJoinReply:
+		var w := Writer.new()
+		var n := 1
+		if code:
+			n = 2
+		if paced:
+			n = 3
+		w.array(n)
+		w.field("id").id(id)
+		if n > 1:
+			w.field("code").string(code)
+		if n > 2:
+			w.field("paced").boolean(paced)
+		var reply := AuthoritativeJoinReply.new()
+		await _sender.send("match.watch", 0x2006, Sender.Mode.REPEATABLE, w, reply, "match:" + id, cancel)
+		return reply
+
+## Looks up the match that has a code. It reserves no seat.
+	## [br][param module]:
+## Name of the handler.
+	## [br][param code]:
+## The match's code.
+	func find_code(
+		module: String,
+		code: String,
+		cancel: ThrongCancel = null,
+	) -> AuthoritativePlayReply:
+		var w := Writer.new()
+		var n := 2
+		w.array(n)
+		w.field("module").string(module)
+		w.field("code").string(code)
+		var reply := AuthoritativePlayReply.new()
+		await _sender.send("match.find_code", 0x2007, Sender.Mode.READ, w, reply, "", cancel)
 		return reply
 
 
@@ -5061,7 +5129,7 @@ class HostedOperations:
 	## [br][param limit]:
 ## 1 to 256 players, including the host.
 	## [br][param code]:
-## Case and spaces do not count; empty for an unused one.
+## Case, spaces and hyphens do not count; empty for an unused one.
 	## [br][param label]:
 ## Text or JSON that listings show and search.
 	## [br][param public]:
@@ -5116,7 +5184,7 @@ class HostedOperations:
 
 ## Looks up a hosted match by its code. Join the match by its id next.
 	## [br][param code]:
-## Case and spaces do not count.
+## Case, spaces and hyphens do not count.
 	func find(
 		code: String,
 		cancel: ThrongCancel = null,
@@ -5133,7 +5201,7 @@ class HostedOperations:
 	## [br][param query]:
 ## A filter on the labels, such as +label.map:cave.
 	## [br][param open]:
-## Only matches with a free seat.
+## Only matches that have a free seat and are not closed.
 	## [br][param limit]:
 ## The page size; the default and maximum is 100.
 	## [br][param cursor]:
@@ -5259,6 +5327,52 @@ class HostedOperations:
 		w.field("session").session(session)
 		var reply := ThrongResult.new()
 		await _sender.send("hosted.approve", 0x2509, Sender.Mode.NUMBERED, w, reply, "hosted", cancel)
+		return reply
+
+## Changes the settings of a hosted match. Omitted settings stay as they are. Only the host or a
+	## backend may send it.
+	## [br][param term]:
+## The term in which the caller is the host; a backend needs none.
+	## [br][param open]:
+## New players may join. It is null or a bool.
+	## [br][param public]:
+## The match is listed. It is null or a bool.
+	## [br][param label]:
+## Text or JSON that listings show and search. It is null or a String.
+	## [br][param limit]:
+## 1 to 256 players; a lower limit removes nobody. It is null or an int.
+	func update(
+		id: String,
+		term: int = 0,
+		open: Variant = null,
+		public: Variant = null,
+		label: Variant = null,
+		limit: Variant = null,
+		cancel: ThrongCancel = null,
+	) -> HostedHost:
+		var w := Writer.new()
+		var n := 6
+		w.array(n)
+		w.field("id").id(id)
+		w.field("term").number(term)
+		if open != null:
+			w.field("open").boolean(open)
+		else:
+			w.nil()
+		if public != null:
+			w.field("public").boolean(public)
+		else:
+			w.nil()
+		if label != null:
+			w.field("label").string(label)
+		else:
+			w.nil()
+		if limit != null:
+			w.field("limit").number(limit)
+		else:
+			w.nil()
+		var reply := HostedHost.new()
+		await _sender.send("hosted.update", 0x250A, Sender.Mode.NUMBERED, w, reply, "hosted", cancel)
 		return reply
 
 

@@ -332,6 +332,15 @@ func play_new_code(handler: String, options := {}, cancel: ThrongCancel = null) 
 	return await _play(request)
 
 
+## Watches an authoritative match whose definition admits spectators. A spectator gets the parts and
+## the messages that are for everyone, and the players do not see it.
+## [br]Give the match's id, or a handler's name and a [param code]. A match that has a code requires
+## it, also with the id.
+func watch(id_or_handler: String, code := "", cancel: ThrongCancel = null) -> ThrongMatch:
+	var api := ThrongApi.Operations.new(_sender)
+	return await _Seats.watch(api, _session, id_or_handler, code, cancel)
+
+
 ## Creates a room, and returns its host's peer for [member MultiplayerAPI.multiplayer_peer]. An
 ## empty [param code] gets an unused one: see [member ThrongPeer.code]. [param max_players] includes
 ## the host.
@@ -348,15 +357,16 @@ func host_game(
 
 ## Joins the room with this code, and returns a peer for [member MultiplayerAPI.multiplayer_peer].
 ## It never creates a room.
-## [br]The reason of [member ThrongPeer.error] may be [constant ThrongError.MATCH_UNKNOWN_CODE] or
-## [constant ThrongError.MATCH_FULL].
+## [br]The reason of [member ThrongPeer.error] may be [constant ThrongError.MATCH_UNKNOWN_CODE],
+## [constant ThrongError.MATCH_FULL], or [constant ThrongError.MATCH_KICKED] if the room is closed.
 func join_game(code: String, cancel: ThrongCancel = null) -> ThrongPeer:
 	var game := await _Rooms.join(_session, code, cancel)
 	return await game.create_peer(cancel)
 
 
-## Lists up to 100 public rooms that have a free seat. The [param query] searches their labels, as
-## in [code]+label.map:cave[/code]. For more, pass the page's [code]next[/code] as the cursor.
+## Lists up to 100 public rooms that are open and have a free seat. The [param query] searches their
+## labels, as in [code]+label.map:cave[/code]. For more, pass the page's [code]next[/code] as the
+## cursor.
 func list_games(
 	query := "", cursor := PackedByteArray(), cancel: ThrongCancel = null
 ) -> ThrongApi.HostedPage:
@@ -596,6 +606,7 @@ func _restored(kind: String) -> PackedStringArray:
 	var ids := PackedStringArray()
 	if _session:
 		for stream in _session.departures.unclaimed:
-			if stream.begins_with(kind):
+			# A match's own room is not the game's concern. The match's next peer joins it again.
+			if stream.begins_with(kind) and stream not in _session.saved.match_rooms:
 				ids.append(stream.trim_prefix(kind))
 	return ids
