@@ -88,10 +88,14 @@ func (n *twoShards) start(propose func(context.Context, meta.Command) error) *Mo
 }
 
 // noFiles implements Files for shards that have no segments.
-type noFiles struct{ Files }
+type noFiles struct{}
 
 func (noFiles) Seal(int, grid.Slot) error      { return nil }
 func (noFiles) SealCopy(int, *slot.Slot) error { return nil }
+
+func (noFiles) Offer(context.Context, shard.FileOffer) (map[uint32]shard.FileStatus, []uint32) {
+	return nil, nil
+}
 
 // move plays until the first attempt has ended, and reports whether the slot has moved.
 func (n *twoShards) move(scoreEvery time.Duration) bool {
