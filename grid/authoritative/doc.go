@@ -4,7 +4,7 @@
 //	Create   starts a match (backend only)
 //	Play     finds or creates a match through its lobby, and reserves seats (play.go, offer.go)
 //	Join     asks the handler to accept a player, and adds the session to the match's stream
-//	Watch    adds a spectator to the stream, of whom the handler never learns (watch.go)
+//	Watch    adds a spectator to the stream, without telling the handler (watch.go)
 //	Signal   passes a string to the handler and returns its answer
 //	Get      returns the match's directory entry
 //

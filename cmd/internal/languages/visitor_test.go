@@ -19,7 +19,7 @@ import (
 
 const sessionGrace = time.Minute
 
-// visitor is a session that can be resumed, as those of Throng's SDKs can.
+// visitor is a resumable session, like the ones that Throng's SDKs open.
 type visitor struct {
 	grid.Caller
 	c     *casino
