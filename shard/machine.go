@@ -50,6 +50,8 @@ type Machine struct {
 	moving grid.SlotSet // slots that are leaving or arriving
 	// leaving is the immutable set of the slots that are leaving. It is nil if there are none.
 	leaving atomic.Pointer[grid.SlotSet]
+	// elsewhere is the same for the slots that are frozen, gone, or not activated yet.
+	elsewhere atomic.Pointer[grid.SlotSet]
 
 	turn grid.Turn // used only by the goroutine that applies entries
 	run  run       // used only by the goroutine that applies entries
@@ -452,15 +454,15 @@ func (m *Machine) take(from *Machine) {
 	m.lowerDue(0)
 }
 
-// Nodes appends the nodes that have members on a stream, in ascending order. It is safe for
-// concurrent use.
-func (m *Machine) Nodes(s grid.Slot, key []byte, out []uint32) []uint32 {
+// Nodes appends the nodes that have members on a stream, in ascending order. It returns false if
+// the slot is unused or not in service here. It is safe for concurrent use.
+func (m *Machine) Nodes(s grid.Slot, key []byte, out []uint32) (_ []uint32, isKnown bool) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	if at := m.slots.get(s); at != nil {
-		return at.Nodes(key, out)
+		return at.Nodes(key, out), true
 	}
-	return out
+	return out, false
 }
 
 // Announce appends pushes with the current state of a slot's streams to effects. See

@@ -1,6 +1,8 @@
 package shard
 
 import (
+	"sync/atomic"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/slot"
 )
@@ -48,6 +50,13 @@ func (m *Machine) Moving() (all []Moving) {
 // caller must not modify them. It never blocks, and is safe for concurrent use.
 func (m *Machine) Leaving() *grid.SlotSet { return m.leaving.Load() }
 
+// IsElsewhere reports whether a migration keeps this shard from serving a slot. The slot table may
+// not show that yet. It never blocks, and is safe for concurrent use.
+func (m *Machine) IsElsewhere(s grid.Slot) bool {
+	all := m.elsewhere.Load()
+	return all != nil && all.Has(s)
+}
+
 // applyStep executes a step of a migration. It visits no other slot.
 func (m *Machine) applyStep(c *slot.Command, out []byte) []byte {
 	if c.Kind == slot.KindMoveBegin {
@@ -62,8 +71,8 @@ func (m *Machine) applyStep(c *slot.Command, out []byte) []byte {
 	return out
 }
 
-// noteMoving updates m.moving and m.leaving for one slot, whose migration state may be nil. The
-// caller holds mu.
+// noteMoving updates the machine's sets for one slot, whose migration state may be nil. The caller
+// holds mu.
 func (m *Machine) noteMoving(at grid.Slot, x *move) {
 	leaves := x != nil && x.out != nil
 	arrives := x != nil && x.in != nil
@@ -71,26 +80,35 @@ func (m *Machine) noteMoving(at grid.Slot, x *move) {
 	if leaves || arrives {
 		m.moving.Add(at)
 	}
-	was := m.leaving.Load()
-	if leaves == (was != nil && was.Has(at)) {
-		return
-	}
-	leaving := grid.SlotSetOf(at)
-	if was != nil {
-		leaving.Merge(was)
-	}
-	if !leaves {
-		leaving.Remove(at)
-	}
-	if leaving.Empty() {
-		leaving = nil
-	}
-	m.leaving.Store(leaving)
+	setMember(&m.leaving, at, leaves)
+	setMember(&m.elsewhere, at, x.elsewhere())
 }
 
-// findMoving rebuilds m.moving and m.leaving after the slots were replaced. The caller holds mu.
+// setMember replaces an immutable set with one that has or lacks a slot. An empty set is nil.
+func setMember(set *atomic.Pointer[grid.SlotSet], at grid.Slot, isMember bool) {
+	was := set.Load()
+	if isMember == (was != nil && was.Has(at)) {
+		return
+	}
+	next := grid.SlotSetOf(at)
+	if was != nil {
+		next.Merge(was)
+	}
+	if !isMember {
+		next.Remove(at)
+	}
+	if next.Empty() {
+		next = nil
+	}
+	set.Store(next)
+}
+
+// findMoving rebuilds the machine's sets after the slots were replaced. The caller holds mu.
 func (m *Machine) findMoving() {
 	candidates := m.moving
+	if was := m.elsewhere.Load(); was != nil {
+		candidates.Merge(was)
+	}
 	for at := range m.slots.allMoves() {
 		candidates.Add(at)
 	}

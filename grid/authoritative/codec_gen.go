@@ -737,6 +737,12 @@ func (r *savedMatch) append(b []byte) []byte {
 	if len(r.held) > 0 {
 		n = 23
 	}
+	if len(r.inputs) > 0 {
+		n = 24
+	}
+	if len(r.messages) > 0 {
+		n = 25
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendInt(b, r.tick)
 	b = pack.AppendString(b, r.label)
@@ -867,6 +873,26 @@ func (r *savedMatch) append(b []byte) []byte {
 			b = pack.AppendArray(b, 2)
 			b = pack.AppendBytes(b, r.held[i12].user[:])
 			b = grid.AppendSession(b, r.held[i12].lost)
+		}
+	}
+	if n > 23 {
+		b = pack.AppendArray(b, len(r.inputs))
+		for i13 := range r.inputs {
+			b = pack.AppendArray(b, 3)
+			b = pack.AppendBytes(b, r.inputs[i13].event)
+			b = pack.AppendInt(b, r.inputs[i13].at)
+			b = pack.AppendUint(b, uint64(r.inputs[i13].from))
+		}
+	}
+	if n > 24 {
+		b = pack.AppendArray(b, len(r.messages))
+		for i14 := range r.messages {
+			b = pack.AppendArray(b, 2)
+			b = pack.AppendBytes(b, r.messages[i14].event)
+			b = pack.AppendArray(b, len(r.messages[i14].to))
+			for i15 := range r.messages[i14].to {
+				b = grid.AppendSession(b, r.messages[i14].to[i15])
+			}
 		}
 	}
 	return b
@@ -1102,6 +1128,48 @@ func (r *savedMatch) decode(in *pack.Cursor) (err error) {
 																		list12 = append(list12, e12)
 																	}
 																	r.held = list12
+																	if more >= 1 {
+																		more -= 1
+																		count13 := in.Array()
+																		var list13 []carriedInput
+																		for range count13 {
+																			var e13 carriedInput
+																			more8 := in.Fields(3)
+																			e13.event = bytes.Clone(in.Bytes())
+																			e13.at = in.Int()
+																			e13.from = uint32(min(in.Uint(), math.MaxUint32))
+																			if err = in.End(more8); err != nil {
+																				return err
+																			}
+																			list13 = append(list13, e13)
+																		}
+																		r.inputs = list13
+																		if more >= 1 {
+																			more -= 1
+																			count14 := in.Array()
+																			var list14 []carriedMessage
+																			for range count14 {
+																				var e14 carriedMessage
+																				more9 := in.Fields(2)
+																				e14.event = bytes.Clone(in.Bytes())
+																				count15 := in.Array()
+																				var list15 []grid.SessionID
+																				for range count15 {
+																					var e15 grid.SessionID
+																					if e15, err = grid.ReadSession(in); err != nil {
+																						return err
+																					}
+																					list15 = append(list15, e15)
+																				}
+																				e14.to = list15
+																				if err = in.End(more9); err != nil {
+																					return err
+																				}
+																				list14 = append(list14, e14)
+																			}
+																			r.messages = list14
+																		}
+																	}
 																}
 															}
 														}

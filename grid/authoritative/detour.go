@@ -13,9 +13,9 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// An input that its match has not read belongs to the node of its player. A host returns the inputs
-// for a match that it does not run, including the queue of one that leaves. When the player's node
-// gets an input back, or sees that the slot has another leader, it makes a detour:
+// A match that is handed over takes its queue along (handover.go). A host returns all other inputs
+// for a match that it does not run to the nodes of their players. When such a node gets an input
+// back, or sees that the slot has another leader, it makes a detour:
 //
 //  1. It holds the slot's newer inputs.
 //  2. It asks the previous host for the rest. Messages between two nodes keep their order, so it
@@ -103,6 +103,12 @@ func (d *detours) begin(slot grid.Slot) *detour {
 	return d.bySlot[slot]
 }
 
+func (d *detours) exist() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return len(d.bySlot) > 0
+}
+
 // makeRoom counts an event against the limits, or else as dropped. The caller holds mu.
 func (d *detours) makeRoom(x *detour, event []byte) bool {
 	if x == nil || len(x.returned)+len(x.newer) >= detourBytesMax || d.bytes >= detoursBytesMax {
@@ -118,6 +124,7 @@ func (d *detours) follow(slot grid.Slot) {
 	h := d.host
 	ctx, cancel := context.WithTimeout(h.ctx, detourMax)
 	defer cancel()
+	h.awaitSenders(ctx) // the previous host must have the earlier events before it is asked for them
 	for {
 		leader := h.Cluster.Leader(slot)
 		if leader != 0 && d.deliver(ctx, slot, leader) && d.end(slot, leader) {
@@ -230,10 +237,7 @@ func (h *Host) recall(slot grid.Slot, node uint32, hasMoved bool) {
 	if !hasMoved {
 		return
 	}
-	h.mu.RLock()
-	loops := slices.Clone(h.bySlot[slot])
-	h.mu.RUnlock()
-	for _, l := range loops {
+	for _, l := range h.loopsOf(grid.SlotSetOf(slot)) {
 		l.inbox.giveBack(node, h.newReturner())
 	}
 }

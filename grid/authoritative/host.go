@@ -22,11 +22,14 @@ type Cluster interface {
 	// Leader returns the last known leader of a slot, or 0 if it is unknown.
 	Leader(grid.Slot) uint32
 	// Leads reports whether this node leads the slot, and whether it holds the leader lease. The
-	// lease guarantees that no other node leads the slot.
+	// lease guarantees that no other node serves the slot, so a slot that is changing its shard has
+	// none.
 	Leads(grid.Slot) (leads, leased bool)
-	// Gateways finds the nodes that have sessions on a stream, and appends their numbers to the
-	// given slice. This node must lead the stream's slot.
+	// Gateways appends the nodes that may have sessions on a stream. It leaves out none of them,
+	// even if the stream's slot has just left this node.
 	Gateways(s grid.Slot, key []byte, out []uint32) []uint32
+	// AfterPushes calls done once another node has received this node's pushes, or has lost them.
+	AfterPushes(node uint32, done func())
 	// Tell sends a one-way message to another node, whose Host.Take receives it at most once. The
 	// caller must not use the message afterwards.
 	Tell(node uint32, message []byte)
@@ -71,6 +74,14 @@ type Host struct {
 	detours detours
 	waiting waitingList
 
+	senders senders
+	shared  struct { // for callers without a Sender
+		sync.Mutex
+		*Sender
+	}
+
+	isStopping atomic.Bool // Save has been called
+
 	// load is the estimated time, in µs per second, that this node spends running matches.
 	load                                  atomic.Int64
 	ticks, slow, dropped, resumed, failed atomic.Uint64
@@ -96,6 +107,7 @@ func NewHost(o Options) *Host {
 	o.InputsMax = cmp.Or(o.InputsMax, InputsPerPlayerMax)
 	h := &Host{Options: o, rescan: make(chan struct{}, 1), bySlot: map[grid.Slot][]*loop{}}
 	h.detours.host = h
+	h.shared.Sender = h.NewSender()
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	return h
 }
@@ -185,48 +197,6 @@ func (h *Host) isClosed() bool {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
 	return h.closed
-}
-
-// EndUnsaved ends the matches without checkpoints, and waits for that. A cluster's last node calls
-// it while its players can still be told. The other matches run until Close, and so get all inputs.
-func (h *Host) EndUnsaved(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, stopMax)
-	defer cancel()
-	for h.hasUnsaved() {
-		h.notify(grid.EverySlot(), lastNodeStops)
-		if !h.pause(ctx, retryDelay) {
-			return
-		}
-	}
-}
-
-func (h *Host) hasUnsaved() (has bool) {
-	h.loops.Range(func(_, found any) bool {
-		l := found.(*loop)
-		has = !l.isSaved.Load() && l.settler.unsettled.Load() == nil
-		return !has
-	})
-	return has
-}
-
-// Close stops the matches on this node. If a match's slot already has a new leader, Close gives the
-// match time to move to that node. The remaining matches save a final checkpoint, if they use
-// checkpoints, so that the next leader can resume them.
-func (h *Host) Close(ctx context.Context) {
-	if h == nil {
-		return
-	}
-	// Set closed before notifying, so that no loop can start and miss the notice.
-	h.mu.Lock()
-	h.closed = true
-	h.mu.Unlock()
-	h.notify(grid.EverySlot(), nodeStops)
-	h.Look(grid.SlotSetOf()) // wake the goroutine started by Follow, so that it exits
-	// The loops need h.ctx for their last checkpoints, so it ends after them, or at a deadline.
-	defer context.AfterFunc(ctx, h.cancel)()
-	defer h.Clock.AfterFunc(stopMax, h.cancel).Stop()
-	h.done.Wait()
-	h.cancel()
 }
 
 // pause sleeps for d and reports whether ctx is still active.

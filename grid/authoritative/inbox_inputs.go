@@ -220,6 +220,24 @@ func (b *inbox) putBack(early inputs) (dropped uint64) {
 	return dropped
 }
 
+// takeOldest removes inputs from the front of the queue, up to a total size.
+func (b *inbox) takeOldest(room int) (taken []carriedInput) {
+	// overhead is the encoded size of the other fields of a carriedInput.
+	const overhead = 20
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	all := b.replace(inputs{})
+	for in, event := range all.all {
+		room -= len(event) + overhead
+		if room >= 0 {
+			taken = append(taken, carriedInput{event, in.arrival.at, in.arrival.from})
+		} else {
+			b.put(in.Session, event, in.arrival) // it has had room before
+		}
+	}
+	return taken
+}
+
 // giveBack returns the queued inputs that have come from one node.
 func (b *inbox) giveBack(node uint32, returner *batch) {
 	b.mu.Lock()

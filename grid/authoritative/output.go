@@ -2,6 +2,7 @@ package authoritative
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"slices"
 
@@ -21,9 +22,16 @@ const stepsLevel = 7
 type output struct {
 	l       *loop
 	effects grid.Effects
-	// held waits for a checkpoint. Each function gets an error if none follows.
-	held    []func(error)
-	isTrial bool // a new handler runs, which may yet be given up
+	nodes   []uint32     // that got the latest push
+	held    []heldOutput // waits for a checkpoint
+	isTrial bool         // a new handler runs, which may yet be given up
+}
+
+// heldOutput is a message, or else the reply to a request.
+type heldOutput struct {
+	event match.DataEvent
+	to    []grid.SessionID
+	reply func(unsaved error) // gets an error if no checkpoint follows
 }
 
 var errUnsaved = &fault.Error{Code: fault.Unavailable, Unknown: true, Retry: retryDelay,
@@ -33,64 +41,67 @@ func (o *output) isHeld() bool { return o.l.rules.Durable && o.l.keeper.unsaved 
 
 // send sends data to some sessions, or to all if the list is nil. It retains neither argument.
 func (o *output) send(e match.DataEvent, to []grid.SessionID) {
-	if o.isHeld() || o.isTrial {
-		o.hold(e, to)
-	} else {
-		o.push(e, to)
-	}
-}
-
-func (o *output) hold(e match.DataEvent, to []grid.SessionID) {
-	e.Data = bytes.Clone(e.Data)
-	recipients := slices.Clone(to)
-	o.held = append(o.held, func(err error) {
-		if err == nil {
-			o.push(e, recipients)
-		}
-	})
-}
-
-func (o *output) push(e match.DataEvent, to []grid.SessionID) {
-	l := o.l
-	var room [8]uint32 // for the usual few nodes; the slice grows if there are more
-	nodes := l.host.Cluster.Gateways(l.slot, l.key, room[:0])
-	if len(nodes) == 0 {
-		return
-	}
 	e.Kind = grid.StreamMatch
-	e.ID = l.record.ID
+	e.ID = o.l.record.ID
 	if e.Sender == (grid.ID{}) { // the protocol has no session without a user
 		e.Session = 0
 		e.Username = ""
 	}
-	push := func() {
-		o.effects.PushNodes(&grid.Turn{Slot: l.slot}, nodes, l.key, match.KindData,
-			e.Append(o.effects.Begin()))
+	if o.isHeld() || o.isTrial {
+		e.Data = bytes.Clone(e.Data)
+		o.held = append(o.held, heldOutput{event: e, to: slices.Clone(to)})
+	} else {
+		o.push(match.KindData, e.Append, to)
+	}
+}
+
+// reportDropped tells a session how many of its messages did not fit into the queue.
+func (o *output) reportDropped(session grid.SessionID, count int) {
+	e := match.DroppedEvent{Key: string(o.l.key), Count: count}
+	o.push(match.KindDropped, e.Append, []grid.SessionID{session})
+}
+
+// push sends an event to some sessions, or to all if the list is nil.
+func (o *output) push(kind grid.Kind, appendEvent func([]byte) []byte, to []grid.SessionID) {
+	l := o.l
+	o.nodes = l.host.Cluster.Gateways(l.slot, l.key, o.nodes[:0])
+	if len(o.nodes) == 0 {
+		return
+	}
+	add := func() {
+		o.effects.PushNodes(&grid.Turn{Slot: l.slot}, o.nodes, l.key, kind,
+			appendEvent(o.effects.Begin()))
 	}
 	if to == nil {
-		push()
+		add()
 	}
 	for few := range slices.Chunk(to, grid.AudienceMax) {
-		push()
+		add()
 		o.effects.Select(grid.Only(nil, few...))
 	}
 	l.host.Gateways.Forward(&o.effects)
 	o.effects.Reset()
 }
 
-// reportDropped tells a session how many of its messages did not fit into the queue.
-func (o *output) reportDropped(session grid.SessionID, count int) {
-	l := o.l
-	nodes := l.host.Cluster.Gateways(l.slot, l.key, nil)
-	if len(nodes) == 0 {
-		return
+// awaitDelivery waits until the players' nodes have the match's messages, so that the next host's
+// cannot overtake them. It waits only briefly, because the match stands still meanwhile.
+func (o *output) awaitDelivery() {
+	h := o.l.host
+	ctx, cancel := context.WithTimeout(h.ctx, readTimeout)
+	defer cancel()
+	isLocal := func(node uint32) bool { return node == h.Cluster.Self().Node() }
+	o.nodes = slices.DeleteFunc(o.nodes, isLocal)
+	delivered := make(chan struct{}, len(o.nodes))
+	for _, node := range o.nodes {
+		h.Cluster.AfterPushes(node, func() { delivered <- struct{}{} })
 	}
-	e := match.DroppedEvent{Key: string(l.key), Count: count}
-	o.effects.PushNodes(&grid.Turn{Slot: l.slot}, nodes, l.key, match.KindDropped,
-		e.Append(o.effects.Begin()))
-	o.effects.Select(grid.Only(nil, session))
-	l.host.Gateways.Forward(&o.effects)
-	o.effects.Reset()
+	for range o.nodes {
+		select {
+		case <-delivered:
+		case <-ctx.Done():
+			return
+		}
+	}
 }
 
 // answer runs a request and replies to it.
@@ -103,13 +114,13 @@ func (o *output) answer(r request) {
 		r.done(reply, err)
 		return
 	}
-	o.held = append(o.held, func(unsaved error) {
+	o.held = append(o.held, heldOutput{reply: func(unsaved error) {
 		if unsaved != nil {
 			r.done(nil, unsaved)
 		} else {
 			r.done(reply, err)
 		}
-	})
+	}})
 }
 
 // commit stores a durable match's changes, and then shows them.
@@ -136,8 +147,13 @@ func (o *output) commit() {
 
 // release sends the held output. Given an error, it drops the messages and fails the requests.
 func (o *output) release(err error) {
-	for _, release := range o.held {
-		release(err)
+	for _, held := range o.held {
+		switch {
+		case held.reply != nil:
+			held.reply(err)
+		case err == nil:
+			o.push(match.KindData, held.event.Append, held.to)
+		}
 	}
 	o.held = nil
 }

@@ -47,6 +47,9 @@ func (h *Host) takeRequest(from uint32, message []byte, done answer) error {
 		module := string(in.String())
 		done(pack.AppendInt(nil, h.loadFor(id, module)), nil)
 		return nil
+	case askSave:
+		h.takeSaveRequest(done)
+		return nil
 	case askRecall, askDeliver:
 		return h.takeDetourRequest(from, message[0], &in, done)
 	case askCreate, askCreateIn:

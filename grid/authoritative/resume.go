@@ -8,13 +8,17 @@ import (
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
-	"github.com/thronggrid/throng/grid/pack"
 )
 
 var errLost = errors.New("the match was lost with its node and has no checkpoint")
 
 // resume takes over a match from its previous host, and restores the match's state.
 func (l *loop) resume() error {
+	// The slot may have left while its records were read, and a claim would take the match back.
+	if _, leased := l.host.Cluster.Leads(l.slot); !leased {
+		l.rescan = true
+		return errNotOwner
+	}
 	last := l.record
 	l.record.host = l.host.Cluster.Self()
 	l.record.epoch = last.epoch + 1
@@ -71,46 +75,4 @@ func (l *loop) readCheckpoint(claimed claimReply) (saved []byte, _ error) {
 		saved = append(saved, part.data...)
 	}
 	return append(saved, claimed.checkpoint...), nil
-}
-
-// askLastHost requests the match's current state from its previous host. That host then stops
-// running the match.
-func (l *loop) askLastHost(last *record, hasCheckpoint bool) ([]byte, error) {
-	if last.host.Node() == l.host.Cluster.Self().Node() {
-		return nil, errors.New("this node was the previous host")
-	}
-	ctx, cancel := context.WithTimeout(l.host.ctx, handOverMax)
-	defer cancel()
-	patience := unreachableMax
-	if hasCheckpoint {
-		patience = 2 * retryDelay // players are waiting, so fall back to the checkpoint quickly
-	}
-	for until := l.host.Clock.Micros() + patience.Microseconds(); ; {
-		saved, err := l.host.ask(ctx, last.host.Node(),
-			pack.AppendUint(newMessage(askHandOver, l.record.ID, 1), last.epoch))
-		mayRetry := fault.CodeOf(err) == fault.Unavailable && l.host.Clock.Micros() < until
-		if !mayRetry || !l.host.pause(ctx, retryDelay) {
-			return saved, err
-		}
-	}
-}
-
-// handOver stops the loop and returns the match's encoded state, to be sent to the new host.
-func (l *loop) handOver(epoch uint64) ([]byte, error) {
-	if epoch != l.record.epoch {
-		return nil, errElsewhere
-	}
-	l.clock.advanceTo(l.host.Clock.Micros())
-	l.endErr = l.lease.giveUp()
-	saved, err := l.save()
-	if err != nil && l.rules.Ends {
-		l.log().Error("cannot move the match", "error", err)
-		return l.encodeFailure(), nil
-	}
-	if err != nil {
-		_ = l.handler.Terminate(l.tick) // the error is ignored, because the match ends anyway
-		err = fault.New(fault.FailedPrecondition, "cannot move the match: %s",
-			fault.Of(err).Message)
-	}
-	return saved, err
 }

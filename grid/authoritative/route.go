@@ -50,36 +50,6 @@ func (b *batch) flush() {
 // newReturner returns a batch for the inputs that go back to the nodes of their players.
 func (h *Host) newReturner() *batch { return &batch{host: h, what: tellReturned} }
 
-// A Sender passes players' data to their matches. It belongs to one goroutine.
-type Sender struct{ batch batch }
-
-// NewSender returns a Sender for an event loop.
-func (h *Host) NewSender() *Sender { return &Sender{batch{host: h, what: tellData}} }
-
-// Send delivers a player's encoded DataEvent to its match, which belongs to the given slot. Events
-// for other nodes are buffered until Flush. Send neither blocks nor retains the event.
-func (s *Sender) Send(slot grid.Slot, event []byte) {
-	h := s.batch.host
-	node := h.Cluster.Leader(slot)
-	if node == 0 || node != h.detours.targets[slot].Load() {
-		s.Flush() // the previous host must have the earlier events before it is asked for them
-		if h.detours.hold(slot, node, event) {
-			return
-		}
-	}
-	s.batch.add(node, event)
-}
-
-// Flush sends the buffered events, in one message per node.
-func (s *Sender) Flush() { s.batch.flush() }
-
-// Send delivers one event at once; see Sender.Send.
-func (h *Host) Send(slot grid.Slot, event []byte) {
-	s := h.NewSender()
-	s.Send(slot, event)
-	s.Flush()
-}
-
 // takeEvents handles the encoded DataEvents of tellData or tellReturned.
 func (h *Host) takeEvents(from uint32, what byte, events []byte) {
 	if what == tellReturned {

@@ -41,6 +41,9 @@ type savedMatch struct {
 	// The other fields are empty below heldSeatsLevel, where only the handler saves the held seats.
 	visitors []grid.ID  `codec:"omitempty"`
 	held     []heldSeat `codec:"omitempty"`
+	// Only a handover has these.
+	inputs   []carriedInput   `codec:"omitempty"`
+	messages []carriedMessage `codec:"omitempty"`
 }
 
 // savedSeats is the part of a savedMatch that the list of present players does not imply.
@@ -69,6 +72,11 @@ func (l *loop) save() ([]byte, error) {
 
 // encode returns the savedMatch for a state of the handler.
 func (l *loop) encode(state []byte) []byte {
+	m := l.snapshot(state)
+	return m.append(nil)
+}
+
+func (l *loop) snapshot(state []byte) savedMatch {
 	m := savedMatch{tick: l.tick, label: l.record.Label, interval: l.keeper.interval.Microseconds(),
 		state: state, ending: session.Ending{Result: l.result}, code: l.code.current(),
 		callers: l.calls.callers, ends: l.rules.Ends, step: l.steps.current}
@@ -88,7 +96,7 @@ func (l *loop) encode(state []byte) []byte {
 	if l.rules.Sleeps && keepsRunning {
 		m.clockAt = l.clock.at
 	}
-	return m.append(nil)
+	return m
 }
 
 // final returns the savedMatch for a node that has claimed the match just as it ended, and must
@@ -257,6 +265,9 @@ func (m *savedMatch) restoreMembers(l *loop) error {
 func (m *savedMatch) restoreHandler(l *loop) error {
 	l.noteChange() // the handler may send messages, which a durable match must hold
 	err := l.code.open()
+	if err == nil {
+		err = m.restoreQueues(l)
+	}
 	if err == nil {
 		m.restoreSeats(l)
 		l.attendance.lacksHeldSeats = len(m.visitors) == 0

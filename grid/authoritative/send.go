@@ -39,6 +39,7 @@ const (
 	askRecall         // carries a slot, and whether it has moved; returns its inputs first
 	askDeliver        // carries a slot and its inputs, and succeeds only on its leader
 	askWatch          // like askJoin for a spectator, followed by the code
+	askSave           // stores the matches of a stopping node
 )
 
 // newMessage returns the header of a message about a match. fields is the number of fields after

@@ -17,6 +17,9 @@ func (Alone) Leads(grid.Slot) (leads, leased bool) { return true, true }
 // Gateways implements Cluster.
 func (Alone) Gateways(_ grid.Slot, _ []byte, out []uint32) []uint32 { return out }
 
+// AfterPushes implements Cluster.
+func (Alone) AfterPushes(_ uint32, done func()) { done() }
+
 // Tell implements Cluster.
 func (Alone) Tell(uint32, []byte) {}
 

@@ -79,13 +79,18 @@ func (h *Host) adopt(ctx context.Context, slot grid.Slot) ([]record, error) {
 }
 
 func (h *Host) notify(slots *grid.SlotSet, n notices) {
+	for _, l := range h.loopsOf(slots) {
+		l.inbox.notify(n)
+	}
+}
+
+func (h *Host) loopsOf(slots *grid.SlotSet) (all []*loop) {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
 	for slot := range slots.All() {
-		for _, l := range h.bySlot[slot] {
-			l.inbox.notify(n)
-		}
+		all = append(all, h.bySlot[slot]...)
 	}
+	return all
 }
 
 // records returns a slot's match records, without their checkpoints.

@@ -114,6 +114,14 @@ func (t *ticker) tickAfterSleep(began int64) (now int64) {
 	return now
 }
 
+// tickEarly runs the next tick now, so that the match does not gain one.
+func (t *ticker) tickEarly() {
+	now := t.l.host.Clock.Micros()
+	t.l.clock.advanceTo(now)
+	t.advance(now)
+	t.due = t.nextDue(t.due)
+}
+
 // advance runs the tick at the given time.
 func (t *ticker) advance(at int64) {
 	l := t.l

@@ -114,6 +114,8 @@ func (n node) Leads(s grid.Slot) (bool, bool) {
 
 func (node) Gateways(_ grid.Slot, _ []byte, out []uint32) []uint32 { return append(out, 2) }
 
+func (node) AfterPushes(_ uint32, done func()) { done() }
+
 func (n node) Tell(to uint32, message []byte) { n.hosts[to].Take(n.number, message, nil) }
 
 func (n node) Call(to uint32, message []byte, done func([]byte, error)) {

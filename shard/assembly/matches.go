@@ -1,6 +1,7 @@
 package assembly
 
 import (
+	"context"
 	"errors"
 
 	"github.com/thronggrid/throng/grid"
@@ -17,6 +18,13 @@ func (n *Node) HostMatches(o authoritative.Options) *authoritative.Host {
 	h := authoritative.NewHost(o)
 	n.matches.Store(h)
 	return h
+}
+
+// SaveMatches stores the state of the matches on all stopping nodes; see authoritative.Host.Save.
+func (n *Node) SaveMatches(ctx context.Context) {
+	if h := n.matches.Load(); h != nil {
+		h.Save(ctx, n.liveNodes(nil))
+	}
 }
 
 // serveMatches handles a message from another node's match host.
@@ -57,14 +65,13 @@ func (n hosts) Self() grid.Origin { return n.Shards.Origin() }
 
 func (n hosts) Leader(s grid.Slot) uint32 { return n.slotLeader(s) }
 
-func (n hosts) Leads(s grid.Slot) (leads, leased bool) {
-	number := n.Shards.ShardOf(s)
-	return n.Shards.Serving(number), n.Shards.Confirmed(number)
-}
+func (n hosts) Leads(s grid.Slot) (leads, leased bool) { return n.Shards.LeadsSlot(s) }
 
 func (n hosts) Gateways(s grid.Slot, key []byte, out []uint32) []uint32 {
-	return n.Shards.Nodes(s, key, out)
+	return n.gateways(s, key, out)
 }
+
+func (n hosts) AfterPushes(node uint32, done func()) { n.Forwarder.AfterPushes(node, done) }
 
 func (n hosts) Tell(node uint32, message []byte) {
 	_ = n.peers.Tell(node, peer.Matches, message) // delivery is best effort

@@ -131,8 +131,8 @@ func (n *Node) AccountTurnover() int64 { return n.accounts.Turnover() }
 func (n *Node) Join(ctx context.Context, o cluster.Options) (err error) {
 	begin := o.Begin
 	o.Begin = func(id cluster.Identity) {
-		n.Forwarder = forward.New(forward.Options{Self: id.Origin, Peers: n.peers, State: n.Shards,
-			Clock: o.Clock, Logger: o.Logger, Leader: n.slotLeader,
+		n.Forwarder = forward.New(forward.Options{Self: id.Origin, Peers: n.peers,
+			State: streams{n.Shards, n}, Clock: o.Clock, Logger: o.Logger, Leader: n.slotLeader,
 			Cores: n.options.Host.Cores})
 		n.Shards.Listen(n.pushed)
 		begin(id)

@@ -34,8 +34,7 @@ type Options struct {
 // State gives the forwarder read access to the local shards. Its methods are safe for concurrent
 // use and block only briefly, on the applier's lock.
 type State interface {
-	// Nodes appends the nodes that have members on a stream, in ascending order, according to the
-	// local replica.
+	// Nodes appends the nodes that may have members on a stream, in ascending order.
 	Nodes(slot grid.Slot, key []byte, out []uint32) []uint32
 	// Announce builds pushes that describe the current state of a slot's non-empty streams, and
 	// appends the pushes to effects. It does nothing unless this node leads the slot. The
@@ -117,6 +116,12 @@ func (f *Forwarder) Forward(e *grid.Effects) {
 	f.deliver(e)
 	f.shareStatuses(e)
 	f.sendRemote(e, peer.Pushes)
+}
+
+// AfterPushes calls done once another node has delivered the pushes that were sent to it, or has
+// lost them.
+func (f *Forwarder) AfterPushes(node uint32, done func()) {
+	f.options.Peers.Call(node, peer.Pushes, []byte{push}, func([]byte, error) { done() })
 }
 
 // deliver hands effects to this node's listener.

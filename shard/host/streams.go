@@ -3,12 +3,23 @@ package host
 import "github.com/thronggrid/throng/grid"
 
 // Nodes appends the nodes that have members on a stream, in ascending order, according to the local
-// replica. Without a local replica it appends nothing.
-func (h *Host) Nodes(s grid.Slot, key []byte, out []uint32) []uint32 {
+// replica. It returns false if there is none, or if that does not have the slot.
+func (h *Host) Nodes(s grid.Slot, key []byte, out []uint32) (_ []uint32, isKnown bool) {
 	if g := h.group(s); g != nil {
 		return g.machine.Nodes(s, key, out)
 	}
-	return out
+	return out, false
+}
+
+// LeadsSlot reports whether this node leads a slot's shard. It also reports whether no other node
+// can be serving the slot, which takes the lease, and that no migration has taken the slot away.
+func (h *Host) LeadsSlot(s grid.Slot) (leads, leased bool) {
+	number := h.ShardOf(s)
+	g := h.Group(number)
+	if g == nil {
+		return false, false
+	}
+	return g.Serving(), h.Confirmed(number) && !g.machine.IsElsewhere(s)
 }
 
 // Announce calls shard.Machine.Announce if this node leads the slot's shard.

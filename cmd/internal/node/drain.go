@@ -77,8 +77,12 @@ func (n *Node) drain(ctx context.Context) {
 		n.log.Warn("the stop cut off work in progress; consider raising shutdown_timeout",
 			"error", cmp.Or(err, ctx.Err()))
 	}
+	hasPeers := n.clustered && n.Err() == nil
+	if hasPeers { // while it is finishing, so that other stopping nodes keep the shards working
+		n.core.SaveMatches(ctx)
+	}
 	n.finishing.Store(false)
-	if n.clustered && n.Err() == nil {
+	if hasPeers {
 		n.awaitStoppingPeers(ctx)
 	}
 }

@@ -34,6 +34,10 @@ type guest struct {
 	heardAt   time.Time
 	sent      int // the number of the latest input
 
+	// These are guarded by mu.
+	answered   int    // the latest input that the quiz has answered
+	answeredOn uint64 // the connection that got this answer
+
 	frames share.Receiver
 	// What the guest has received.
 	publicFrames    int
@@ -165,6 +169,23 @@ func (g *guest) receive(x pushed) bool {
 		g.receiveFrame(e.Data)
 	}
 	return true
+}
+
+// checkAnswer checks that a connection's gateway gets each of the quiz's messages, in order.
+func (g *guest) checkAnswer(x pushed) {
+	if x.kind != match.KindData {
+		return
+	}
+	e, _ := match.DecodeDataEvent(new(pack.NewCursor(x.body))) // receive reports an error
+	if e.OpCode != opAnswer {
+		return
+	}
+	var number int
+	_, _ = fmt.Sscan(string(e.Data), &number) // an invalid one is 0, which fails below
+	mayHaveGap := g.answeredOn != g.at.Conn || g.w.quiz.allowsLoss()
+	g.w.failIf(number != g.answered+1 && !mayHaveGap, "%v gets answer %d after answer %d", g.user, number, g.answered)
+	g.answered = number
+	g.answeredOn = g.at.Conn
 }
 
 func (g *guest) receiveFrame(data []byte) {

@@ -58,6 +58,7 @@ type life struct {
 	calls   grid.Calls          // for matches and for Play; set with matches
 	at      *assembly.Node      // nil until the process is ready; guarded by node.mu
 	leaving atomic.Bool         // a graceful shutdown is in progress
+	drained atomic.Bool         // and has reached the point where the process gives up its shards
 	crashed atomic.Bool         // the process is dead, although its goroutines may still run
 	cut     atomic.Bool         // the node is isolated and must refuse clients
 	doubts  atomic.Uint64       // counts the events in which pushes to sessions may have been lost
@@ -276,8 +277,15 @@ func (n *node) stop(l *life) {
 		return
 	}
 	at := l.at // l.at does not change until it is cleared below
+	n.w.finishing.Add(1)
 	n.w.background.Go(func() {
 		l.space.GiveUp()
+		at.SaveMatches(l.ctx)
+		n.w.finishing.Add(-1)
+		for n.w.finishing.Load() > 0 { // the other stopping nodes still need the shards
+			time.Sleep(50 * time.Millisecond)
+		}
+		l.drained.Store(true)
 		ctx, cancel := context.WithTimeout(l.ctx, 3*time.Second)
 		defer cancel()
 		_ = at.Shards.HandOver(ctx)
@@ -319,7 +327,7 @@ func (n *node) prepare(l *life) (o assembly.Options, err error) {
 			LogBytesMax: 2 << 10, RetainBytes: 4 << 10, SwapAfter: n.w.swapAfter(),
 			EvictAfter: evictAfter,
 			Cores:      16 >> (n.index % 2), // two dispatchers, or one
-			MayLead:    func() bool { return !l.leaving.Load() },
+			MayLead:    func() bool { return !l.drained.Load() },
 			Trim:       l.trim,
 			OnApplied: func(e host.AppliedEntry) {
 				n.w.checkOwners(l, e)

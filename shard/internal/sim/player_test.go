@@ -47,6 +47,8 @@ type player struct {
 	recorded bool    // a score was acknowledged, so that record must exist
 	// intercept, if set, gets each push first, and reports whether it has handled the push.
 	intercept func(pushed) bool
+	// atGateway, if set, gets each push before the client's link can drop or reorder it. It runs with mu held.
+	atGateway func(pushed)
 
 	// The fields below are guarded by mu. The nodes' goroutines append pushes to the inbox, and the player's goroutine
 	// writes the rest.
@@ -83,9 +85,17 @@ func (w *world) newPlayer(n int) *player {
 	return p
 }
 
-// push queues a push if it is addressed to the current connection. If the early flag is set, the push is reordered
-// before the previous push.
-func (p *player) push(n *node, push *push, early bool) {
+// linkFault is what a client's link does to a push.
+type linkFault int
+
+const (
+	arrivesInOrder linkFault = iota
+	overtakesOne
+	isDropped
+)
+
+// push queues a push if it is addressed to the current connection.
+func (p *player) push(n *node, push *push, link linkFault) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	to, me := push.to, &grid.Listener{Session: p.at.Session, User: p.user}
@@ -100,8 +110,14 @@ func (p *player) push(n *node, push *push, early bool) {
 		p.stale = true
 		return
 	}
+	if p.atGateway != nil {
+		p.atGateway(push.pushed)
+	}
+	if link == isDropped {
+		return
+	}
 	p.inbox = append(p.inbox, push.pushed)
-	if n := len(p.inbox); early && n > 1 {
+	if n := len(p.inbox); link == overtakesOne && n > 1 {
 		p.inbox[n-1], p.inbox[n-2] = p.inbox[n-2], p.inbox[n-1]
 	}
 }

@@ -73,9 +73,13 @@ func (p *pushDelivery) push(n *node, one *push) {
 	for _, x := range p.players {
 		// Drop one push in eight. KindMoved is exempt, because it is meant for the gateway and never crosses a client's
 		// socket.
-		if p.rand.IntN(8) > 0 || one.kind == session.KindMoved {
-			x.push(n, one, p.rand.IntN(4) == 0)
+		link := arrivesInOrder
+		if p.rand.IntN(8) == 0 && one.kind != session.KindMoved {
+			link = isDropped
+		} else if p.rand.IntN(4) == 0 {
+			link = overtakesOne
 		}
+		x.push(n, one, link)
 	}
 }
 

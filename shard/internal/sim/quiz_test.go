@@ -40,6 +40,8 @@ type quizLog struct {
 	state    quizState       // after that tick
 	mayLeave map[string]bool // by user
 	isLossy  bool            // a crash may have lost inputs
+
+	isDurable bool // set before the quiz starts
 }
 
 // quizState is the state of the game. Its maps are by user.
@@ -103,7 +105,11 @@ type savedQuiz struct {
 	Game  quizState
 }
 
-func (*quizmaster) Rules() authoritative.Rules { return quizRules }
+func (m *quizmaster) Rules() authoritative.Rules {
+	rules := quizRules
+	rules.Durable = m.w.quiz.isDurable
+	return rules
+}
 
 func (m *quizmaster) open(s savedQuiz) {
 	m.state = s.Game
@@ -231,6 +237,7 @@ func (q quizInputs) Deliver(i int, user string) (string, *defined.Failure) {
 	isAfterLoss := number > last && q.w.quiz.allowsLoss()
 	q.w.failIf(!isNext && !isAfterLoss, "the match gets input %d of %s after input %d", number, user, last)
 	q.state.Heard[user] = number
-	q.host.Broadcast(match.DataEvent{OpCode: opAnswer, Data: []byte(privateMark)}, []grid.SessionID{q.all[i].Session})
+	answer := match.DataEvent{OpCode: opAnswer, Data: fmt.Append(nil, number, " ", privateMark)}
+	q.host.Broadcast(answer, []grid.SessionID{q.all[i].Session})
 	return "", nil
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // TestSeatsOutlastAStop stops all nodes cleanly, for less and for much more than the sessions' grace period. Players
-// who return soon afterwards must still have their seats.
+// who return soon afterwards must still have their seats, and the game must have their last inputs.
 func TestSeatsOutlastAStop(t *testing.T) {
 	parallel(t)
 	// heldMax is the longest time for which a seat waits, once its player's session has expired.
@@ -26,12 +26,12 @@ func TestSeatsOutlastAStop(t *testing.T) {
 				return
 			}
 			w.log.Info("stop all nodes", "for", downtime)
+			w.converse(guests, time.Second)
 			guests[0].cut() // the slots learn of only this connection's end before the stop
 			w.stopAll(downtime)
 			w.awaitTicks()
 			time.Sleep(between(w.chance(), 0, roster.ReturnWait/2))
 			w.gather(guests)
-			w.converse(guests, time.Second)
 			w.awaitInputs(guests)
 		}
 
@@ -53,10 +53,10 @@ func TestSeatsOutlastAStop(t *testing.T) {
 }
 
 // TestInputsFollowAMovingMatch moves a match in each planned way, while a player on every node sends inputs. The game
-// must get each input once, and in order.
+// must get each input once and in order, and so must the players get its answers.
 func TestInputsFollowAMovingMatch(t *testing.T) {
 	parallel(t)
-	withCluster(t, size{quizSeats, 2}, func(w *world) {
+	run := func(w *world) {
 		guests := w.seatGuests(quizSeats)
 		for _, latency := range []time.Duration{time.Millisecond, 60 * time.Millisecond} {
 			w.net.setWeather(0, latency)
@@ -66,7 +66,16 @@ func TestInputsFollowAMovingMatch(t *testing.T) {
 				w.gather(guests)
 			}
 		}
-	})
+	}
+	for _, isDurable := range []bool{false, true} {
+		t.Run(fmt.Sprint("durable=", isDurable), func(t *testing.T) {
+			parallel(t)
+			withCluster(t, size{quizSeats, 2}, func(w *world) {
+				w.quiz.isDurable = isDurable
+				run(w)
+			})
+		})
+	}
 }
 
 // TestSpectatorsSeeNothingPrivate lets a stranger and a former player watch a match that moves and crashes.
@@ -108,6 +117,7 @@ func (w *world) seatGuests(count int) (all []*guest) {
 	for n := range count {
 		g := w.newGuest(n)
 		g.home = w.nodes[n%len(w.nodes)]
+		g.atGateway = g.checkAnswer
 		all = append(all, g)
 	}
 	w.gather(all)
@@ -200,8 +210,6 @@ func (w *world) converse(all []*guest, d time.Duration) {
 
 // stopAll stops all nodes cleanly, and starts them again after the downtime.
 func (w *world) stopAll(downtime time.Duration) {
-	// No node of a cluster leads once all are stopping, so its matches keep only their regular checkpoints.
-	time.Sleep(2 * quizCheckpoint)
 	w.staysDown.Store(true)
 	for _, n := range w.nodes {
 		if l := n.gateway(); l != nil {
@@ -291,11 +299,6 @@ func drainHost(w *world, host *node, _ grid.Slot) {
 		return ""
 	})
 	w.order(at, &meta.Drain{Number: at.Cluster.Number(), Undo: true})
-	// Let the replicas and leaders return before the next move. The inputs of a stopping node's own players are lost
-	// if their match moves again before its next tick, because that node is gone when they are returned to it.
-	time.Sleep(time.Second)
-	w.await(settleWithin, w.unsettled)
-	time.Sleep(4 * time.Second)
 }
 
 func stopHost(w *world, host *node, _ grid.Slot) {

@@ -78,8 +78,9 @@ type world struct {
 	retains    bool         // the nodes apply retention rules
 	clockShift atomic.Int64 // how far all correct clocks are ahead of synctest's, in µs
 
-	alone     atomic.Bool // start nodes in single-node mode
-	staysDown atomic.Bool // no node may start for now
+	alone     atomic.Bool  // start nodes in single-node mode
+	staysDown atomic.Bool  // no node may start for now
+	finishing atomic.Int32 // the stopping nodes that still save their matches
 }
 
 // size is the node and shard count of a simulated cluster.

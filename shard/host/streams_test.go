@@ -1,5 +1,0 @@
-package host
-
-import "github.com/thronggrid/throng/shard/forward"
-
-var _ forward.State = (*Host)(nil)
