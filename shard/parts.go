@@ -15,6 +15,9 @@ const partBytes = 16 << 10
 type Parts struct {
 	// Send sends the next chunk of the migrating slot and takes ownership of data. It may block.
 	Send func(number uint64, data []byte) error
+	// EmbedsSegments puts the content of the slot's segments into the copy, instead of their names.
+	// A restore needs that, because no replica has the files.
+	EmbedsSegments bool
 
 	Number uint64 // number of parts sent
 	Sum    uint64 // checksum of the parts sent
@@ -22,10 +25,12 @@ type Parts struct {
 }
 
 // Copy sends the slot's initial copy, together with the source shard's record of dead node
-// incarnations. The copy refers to the slot's segments, which the target's replicas must have.
+// incarnations. The target's replicas must have the segments that it refers to.
 func (p *Parts) Copy(s *slot.Slot, fences grid.Fences) error {
 	e := pack.NewEncoder(p)
-	e.Refer = func(segment.File) {}
+	if !p.EmbedsSegments {
+		e.Refer = func(segment.File) {}
+	}
 	e.End(fences.Append(e.Begin()))
 	s.Encode(e)
 	return p.flush(e)

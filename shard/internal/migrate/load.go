@@ -26,7 +26,7 @@ func (m *Mover) Load(
 		return cmp.Or(err, ctx.Err())
 	}
 	for _, at := range slots {
-		var parts shard.Parts
+		parts := shard.Parts{EmbedsSegments: true}
 		var before uint64 // checksum of the slot's earlier parts
 		parts.Send = func(part uint64, data []byte) error {
 			steps = append(steps, step{number, at, slot.KindMoveLoad,

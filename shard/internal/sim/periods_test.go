@@ -47,20 +47,23 @@ func withOldPeriodsOnce(t *testing.T, of size, f func(*oldPeriods)) {
 func runOldPeriods(t *testing.T, usualSeeds int, of []size, f func(*oldPeriods)) {
 	parallel(t)
 	inBubbles(t, usualSeeds, func(t *testing.T, seed uint64) {
-		runCluster(t, seed, of[seed%uint64(len(of))], func(w *world) {
-			p := &oldPeriods{world: w, deleted: map[grid.ID]bool{}, clients: map[*assembly.Node]*gridcall.Client{}}
-			create := &leaderboard.CreateRequest{Board: oldBoard, Schedule: "* * * * *", Keep: leaderboard.KeepForever}
-			p.retry("create the board", func(ctx context.Context, calls grid.Calls) error {
-				_, err := gridcall.Do(ctx, calls, grid.Caller{Server: true}, leaderboard.Create, create)
-				return err
-			})
-			for range 4 {
-				p.playPeriod()
-			}
-			time.Sleep(2 * sweepEvery)
-			f(p)
-		})
+		runCluster(t, seed, of[seed%uint64(len(of))], func(w *world) { f(w.playOldPeriods()) })
 	})
+}
+
+// playOldPeriods returns once the first periods are in files.
+func (w *world) playOldPeriods() *oldPeriods {
+	p := &oldPeriods{world: w, deleted: map[grid.ID]bool{}, clients: map[*assembly.Node]*gridcall.Client{}}
+	create := &leaderboard.CreateRequest{Board: oldBoard, Schedule: "* * * * *", Keep: leaderboard.KeepForever}
+	p.retry("create the board", func(ctx context.Context, calls grid.Calls) error {
+		_, err := gridcall.Do(ctx, calls, grid.Caller{Server: true}, leaderboard.Create, create)
+		return err
+	})
+	for range 4 {
+		p.playPeriod()
+	}
+	time.Sleep(2 * sweepEvery)
+	return p
 }
 
 // retry calls f through the running nodes until it succeeds.

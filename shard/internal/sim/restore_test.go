@@ -26,19 +26,7 @@ func TestRestoreIsSpreadOverTheNodes(t *testing.T) {
 		t.Skip("takes several seconds")
 	}
 	inBubble(t, func(t *testing.T, seed uint64) {
-		was := checkpointedWorld(t, seed)
-		w := newWorld(t, seed, size{5, 5})
-		w.checkpoints = was.checkpoints
-		r, err := checkpoint.Open(t.Context(), w.checkpoints)
-		if err = cmp.Or(was.failed(), err); err != nil {
-			t.Fatal(err)
-		}
-		table := shard.NewRestoringTable(w.shards, len(w.nodes), r.Number)
-		if err := host.RestoreSource(host.Spread(r.Source, shard.AwaitingMachines(table, 1), table),
-			host.RestoreOptions{FS: w.nodes[0].disk.mem, Dir: "data", Clock: clock.Real(), Logger: w.log}); err != nil {
-			t.Fatal(err)
-		}
-		go w.net.run()
+		w, r := restoringWorld(t, seed, checkpointedWorld(t, seed), size{5, 5})
 		w.restoreWithPowerLoss()
 		if w.failed() == nil {
 			w.checkRestoredBoards(r)
@@ -51,6 +39,64 @@ func TestRestoreIsSpreadOverTheNodes(t *testing.T) {
 		if err := w.failed(); err != nil {
 			t.Error(err)
 		}
+	})
+}
+
+// No replica has the files of closed periods when a restore begins, so their content must go through the log.
+func TestRestoreBringsClosedPeriods(t *testing.T) {
+	parallel(t)
+	inBubble(t, func(t *testing.T, seed uint64) {
+		var p *oldPeriods
+		play := func(w *world) {
+			p = w.playOldPeriods()
+			w.awaitCheckpoint()
+		}
+		runCluster(t, seed, size{3, 2}, play, func(w *world) { w.checkpoints = newCheckpoints(w) })
+		if t.Failed() {
+			return
+		}
+		w, _ := restoringWorld(t, seed, p.world, size{3, 2})
+		w.calm = true
+		w.heal()
+		w.await(settleWithin, w.unsettled)
+		p.world = w
+		p.failOnDamage()
+		p.check()
+		w.close()
+		time.Sleep(time.Minute) // idle workers exit
+		if err := w.failed(); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+// restoringWorld returns a world whose nodes will restore the checkpoint of an earlier one, once they start.
+func restoringWorld(t *testing.T, seed uint64, was *world, of size) (*world, *checkpoint.Reader) {
+	w := newWorld(t, seed, of)
+	w.checkpoints = was.checkpoints
+	r, err := checkpoint.Open(t.Context(), w.checkpoints)
+	if err = cmp.Or(was.failed(), err); err != nil {
+		t.Fatal(err)
+	}
+	table := shard.NewRestoringTable(w.shards, len(w.nodes), r.Number)
+	err = host.RestoreSource(host.Spread(r.Source, shard.AwaitingMachines(table, 1), table),
+		host.RestoreOptions{FS: w.nodes[0].disk.mem, Dir: "data", Clock: clock.Real(), Logger: w.log})
+	if err != nil {
+		t.Fatal(err)
+	}
+	go w.net.run()
+	return w, r
+}
+
+// awaitCheckpoint takes checkpoints until the database has one. It loses replies at random, which can fail several.
+func (w *world) awaitCheckpoint() {
+	w.await(10*time.Second, func() string {
+		_, err := checkpoint.Open(context.Background(), w.checkpoints)
+		if err == nil {
+			return ""
+		}
+		w.checkpoints.take()
+		return err.Error()
 	})
 }
 
@@ -69,15 +115,7 @@ func checkpointedWorld(t *testing.T, seed uint64) *world {
 			time.Sleep(100 * time.Millisecond)
 			w.checkpoints.take()
 		}
-		// The database loses replies at random, which can fail all of those.
-		w.await(10*time.Second, func() string {
-			_, err := checkpoint.Open(t.Context(), w.checkpoints)
-			if err == nil {
-				return ""
-			}
-			w.checkpoints.take()
-			return err.Error()
-		})
+		w.awaitCheckpoint()
 	})
 	w.checkpoints.mu.Lock()
 	defer w.checkpoints.mu.Unlock()

@@ -127,7 +127,8 @@ func Fill(t testing.TB, n Node, name string) *Game {
 		}
 	}
 	for call := range memoryReads {
-		delete(g.replies[call], "first") // a room's oldest messages may be only in the records
+		delete(g.replies[call], "first")  // a room's oldest messages may be only in the records
+		delete(g.replies[call], "change") // a restore skips some revisions
 	}
 	return g
 }
