@@ -48,12 +48,26 @@ func (b *bench) conclude(alone phase, freeze time.Duration) {
 		b.concludeKills()
 		return
 	}
+	b.checkDeliveries()
 	r.AtLeast("T17, records", alone.records/alone.took.Seconds(), recordsMin,
 		"records a second without other load")
 	r.AtMost("T17, p99", ratio(calm, before.Calm), slowerMax,
 		"× the p99 before, both without compaction")
 	r.AtMost("T17, freeze", ratio(freeze, during), freezeMax,
 		"× the p99 of that time")
+}
+
+// checkDeliveries covers the whole run, because a match can still be moving after its slot has.
+func (b *bench) checkDeliveries() {
+	if b.options.Load != gameLoad {
+		return
+	}
+	run := phase{from: b.before.from, to: b.after.to}
+	relayed := b.load.Summarise(dueIn(&b.load.Relayed, run))
+	authoritative := b.load.Summarise(dueIn(&b.load.Authoritative, run))
+	b.Check("matches lose none of their players' inputs", relayed.Lost+authoritative.Lost == 0,
+		"%d of %d relayed and %d of %d authoritative deliveries were lost",
+		relayed.Lost, relayed.Samples, authoritative.Lost, authoritative.Samples)
 }
 
 // reportSpeed leaves out the repetitions, so that every run reports on the same migrations.
