@@ -121,9 +121,10 @@ func (a *attendance) noteLeaves(missing []*roster.Member) (left []Leaver) {
 		isReplaced := m.Replaced || d.Cause == session.Superseded
 		left = append(left, Leaver{Player: playerOfMember(m), Disconnected: d.Ended,
 			Replaced: isReplaced && a.handlesAway()})
+		mayBeReplaced := d.isUnknown && a.handlesAway()
 		switch {
 		case m.Kicked:
-		case isReplaced || (d.isUnknown && a.handlesAway()):
+		case isReplaced || mayBeReplaced:
 			a.holdBriefly(m)
 		case a.wasLost(m, d.Departure):
 			a.holdLost(m)

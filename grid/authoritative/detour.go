@@ -62,7 +62,8 @@ func (d *detours) hold(slot grid.Slot, leader uint32, event []byte) bool {
 		target := d.targets[slot].Load()
 		// This node returns an input at once, so none can overtake it.
 		isFirstLocal := target == 0 && leader == d.host.Cluster.Self().Node()
-		if isFirstLocal || (leader != 0 && leader == target) {
+		isUnchanged := leader != 0 && leader == target
+		if isFirstLocal || isUnchanged {
 			d.targets[slot].Store(leader)
 			return false
 		}

@@ -43,8 +43,9 @@ func (d dispatcher) FailJoin(s grid.SessionID, text string) {
 func (d dispatcher) kick(s grid.SessionID, why session.Ending) {
 	r := d.l.roster
 	m := r.Member(s)
+	isKicked := m != nil && m.Kicked
 	switch {
-	case s == 0 || (m != nil && m.Kicked):
+	case s == 0 || isKicked:
 	case m != nil && m.IsSeated():
 		d.l.attendance.kick(s, why)
 		if !r.Plays(m.User) {
@@ -76,7 +77,8 @@ func (d dispatcher) KeepOnly(s grid.SessionID) {
 // kickOthers removes all sessions that have had a user's seat, except for one.
 func (d dispatcher) kickOthers(user grid.ID, except grid.SessionID, why session.Ending) {
 	hasHadSeat := func(m *roster.Member) bool {
-		return m.User == user && (m.IsSeated() || m.Replaced)
+		isOrWasSeated := m.IsSeated() || m.Replaced
+		return m.User == user && isOrWasSeated
 	}
 	for _, m := range d.l.roster.Members(hasHadSeat) {
 		if m.Session != except {

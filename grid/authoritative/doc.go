@@ -15,7 +15,7 @@
 //
 // A match runs in memory on the node that leads the slot of its stream, in a goroutine of that
 // node's Host (loop.go). Requests and data travel directly between nodes and bypass the Raft log
-// (route.go, send.go). The slot stores a record of the match (state.go) with its host, its
+// (sender.go, send.go). The slot stores a record of the match (state.go) with its host, its
 // directory entry and its latest checkpoint, if any (parts.go).
 //
 // # The parts of a loop
@@ -41,14 +41,14 @@
 // The loop pauses as soon as its node's lease expires. The next leader finds the record
 // (takeover.go), claims it, and requests the current state from the previous host. If that host
 // does not respond, the match resumes from its checkpoint, or ends if it has none (resume.go).
-// Inputs that the previous host has not read go back to their players' nodes, and from there to the
-// next host (detour.go).
+// Queued inputs and held messages move with the state (handover.go). Later inputs go back to their
+// players' nodes, and from there to the next host (detour.go).
 //
 // A match whose handler is Pinned cannot move. Planned moves of its slot wait for it.
 //
 // # Invariants
 //
-//	I1  A tick starts only while the node holds the leader lease for the match's slot.
+//	I1  A tick starts only while the node holds the leader lease, and its shard has the slot.
 //	I2  Only the host that made the latest claim can change or delete a record.
 //	I3  A handler is called from one goroutine. It receives a session's data only between that
 //	    session's Join and Leave, in order and at most once.

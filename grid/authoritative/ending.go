@@ -103,7 +103,10 @@ func (x *settler) end() {
 // end. The previous host has then counted and logged any failure.
 func (x *settler) wasEndStored() bool {
 	s := x.l.steps.current
-	return s != nil && (s.kind == endedCallback || s.attempts > 0)
+	if s == nil {
+		return false
+	}
+	return s.kind == endedCallback || s.attempts > 0
 }
 
 // farewell returns the change that dismisses the players and spectators of an ended match.

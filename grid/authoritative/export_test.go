@@ -18,3 +18,5 @@ func CreateMessage(id grid.ID, module string) []byte {
 	r := CreateRequest{Module: module}
 	return r.Append(newMessage(askCreate, id, r.Fields()))
 }
+
+const TellData = tellData

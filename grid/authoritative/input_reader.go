@@ -14,7 +14,7 @@ type inputReader struct {
 	messages []Input
 }
 
-// take returns the players' inputs for this tick. Those of a session that is still joining are
+// take returns the players' inputs for this tick. If a session is still joining, its inputs are
 // queued again.
 func (r *inputReader) take() []Input {
 	l := r.l
@@ -29,9 +29,9 @@ func (r *inputReader) take() []Input {
 	var early inputs
 	for in, event := range r.queue.all {
 		switch m := l.roster.Member(in.Session); {
-		case m == nil || (m.State == roster.Outside && !m.Kicked):
+		case m != nil && m.Kicked:
+		case m == nil || m.State == roster.Outside:
 			l.host.dropped.Add(1)
-		case m.Kicked:
 		case m.IsArriving():
 			early.add(event, in.arrival)
 		default:

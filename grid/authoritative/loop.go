@@ -247,9 +247,9 @@ func (l *loop) nextWake(now int64) int64 {
 // serve runs a request, or rejects it if the match has ended or is not running on this node. A
 // handover needs no lease, because it comes from the node that has taken over the slot.
 func (l *loop) serve(r request) {
-	mayRun := l.endErr == nil && (r.handsOver || l.ready())
+	mayHandOver := r.handsOver && l.endErr == nil
 	switch {
-	case mayRun:
+	case mayHandOver || l.ready():
 		l.output.answer(r)
 	case !l.isOver() && r.handsOver:
 		l.inbox.postpone(r) // an interrupted step may have left the match for it

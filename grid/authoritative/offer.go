@@ -88,7 +88,8 @@ func (o *offer) checkRoom(users []grid.ID) error {
 		}
 		newcomers++
 	}
-	if !o.hasRoom(newcomers) || (newcomers > 0 && o.refusesStrangers()) {
+	isClosedToThem := newcomers > 0 && o.refusesStrangers()
+	if !o.hasRoom(newcomers) || isClosedToThem {
 		return lobby.ErrFull
 	}
 	if o.founders == nil && l.roster.Seats() == 0 {

@@ -18,14 +18,21 @@ type answer func(reply []byte, err error)
 // message, respond must be nil.
 func (h *Host) Take(from uint32, message []byte, respond func([]byte)) {
 	if respond == nil {
-		if len(message) > 0 && (message[0] == tellData || message[0] == tellReturned) {
-			h.takeEvents(from, message[0], message[1:])
-		}
+		h.takeOneWay(from, message)
 		return
 	}
 	done := func(reply []byte, err error) { respond(appendAnswer(reply, err)) }
 	if err := h.takeRequest(from, message, done); err != nil {
 		done(nil, err)
+	}
+}
+
+func (h *Host) takeOneWay(from uint32, message []byte) {
+	if len(message) == 0 {
+		return
+	}
+	if what := message[0]; what == tellData || what == tellReturned {
+		h.takeEvents(from, what, message[1:])
 	}
 }
 

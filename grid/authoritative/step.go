@@ -42,7 +42,8 @@ func (l *loop) stepByHand(tick bool, passed time.Duration) error {
 	}
 	// An update that is in flight may not have been applied yet, so it is sent again.
 	resend := l.keeper.outcome != nil
-	for l.endErr == nil && (resend || l.keeper.hasNews(now)) {
+	isPending := func() bool { return resend || l.keeper.hasNews(now) }
+	for l.endErr == nil && isPending() {
 		resend = false
 		_, l.endErr = l.host.command(kindUpdate, l.keeper.nextUpdate())
 		if l.endErr == nil {

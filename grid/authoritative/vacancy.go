@@ -143,7 +143,8 @@ func (v *vacancy) awaitsReopening() bool {
 // awaitsPlayer reports whether a match whose time is up must stay for somebody.
 func (v *vacancy) awaitsPlayer(wait time.Duration) bool {
 	r := v.l.roster
-	if v.l.rules.Defined && (v.awaitsTick || r.HoldsSeats()) {
+	mayKeepSeats := v.awaitsTick || r.HoldsSeats()
+	if v.l.rules.Defined && mayKeepSeats {
 		return true
 	}
 	// A reserved seat can be renewed for ever, so it delays the end only once.

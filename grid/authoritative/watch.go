@@ -118,7 +118,7 @@ func (j *joins) watch(who *Applicant, code string) ([]byte, error) {
 		return nil, lobby.ErrUnknownCode
 	case m != nil && m.Kicked:
 		return nil, errElsewhere // the kick is still in progress; the gateway retries
-	case l.roster.KeepsSeat(who.User) || (m != nil && m.IsSeated()):
+	case l.roster.KeepsSeat(who.User), m != nil && m.IsSeated():
 		return nil, errPlays
 	case !isAdmitted && !j.hasRoomToWatch(who.User):
 		return nil, errNoSpectators

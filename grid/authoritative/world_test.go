@@ -41,7 +41,8 @@ type world struct {
 	told   journal // log of the calls to match handlers
 	pushed journal
 
-	wasInterrupted atomic.Bool // the input "falter" has failed once
+	pushDelay      atomic.Int64 // how long a push takes to another node, in ns
+	wasInterrupted atomic.Bool  // the input "falter" has failed once
 }
 
 // journal collects lines. It is safe for concurrent use.
@@ -114,9 +115,15 @@ func (n node) Leads(s grid.Slot) (bool, bool) {
 
 func (node) Gateways(_ grid.Slot, _ []byte, out []uint32) []uint32 { return append(out, 2) }
 
-func (node) AfterPushes(_ uint32, done func()) { done() }
+func (n node) AfterPushes(_ uint32, done func()) {
+	time.AfterFunc(time.Duration(n.pushDelay.Load()), done)
+}
 
-func (n node) Tell(to uint32, message []byte) { n.hosts[to].Take(n.number, message, nil) }
+func (n node) Tell(to uint32, message []byte) {
+	if int(to) < len(n.hosts) {
+		n.hosts[to].Take(n.number, message, nil)
+	}
+}
 
 func (n node) Call(to uint32, message []byte, done func([]byte, error)) {
 	if to == n.dead.Load() {
@@ -209,8 +216,7 @@ func (w *world) joined(name string, id grid.ID) grid.Caller {
 }
 
 func (w *world) send(c grid.Caller, id grid.ID, data string) {
-	e := match.DataEvent{Kind: grid.StreamMatch, ID: id, Session: c.Session, Sender: c.User, Data: []byte(data)}
-	w.hosts[2].Send(grid.SlotOf(match.Key(id)), e.Append(nil))
+	w.hosts[2].Send(grid.SlotOf(match.Key(id)), inputOf(c, id, data))
 }
 
 // counter is a match handler with 10 ticks per second. It counts the players' messages, and executes each as a test

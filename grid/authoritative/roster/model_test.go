@@ -35,7 +35,8 @@ const sessions = 8
 
 func (m *model) hasSession(user grid.ID, withKicked bool) bool {
 	for s, role := range m.present {
-		if role == Player && userOf(s) == user && (withKicked || !m.kicked[s]) {
+		counts := withKicked || !m.kicked[s]
+		if role == Player && userOf(s) == user && counts {
 			return true
 		}
 	}
@@ -74,7 +75,9 @@ func (m *model) describe() string {
 		count(&playing, isSeated && !m.kicked[s])
 		count(&away, isSeated && m.away[s])
 		count(&arriving, !isPresent && hasAsked && asked.role == Player)
-		count(&spectators, isPresent && role == Spectator || !isPresent && hasAsked && asked.role == Spectator)
+		watches := isPresent && role == Spectator
+		asksToWatch := !isPresent && hasAsked && asked.role == Spectator
+		count(&spectators, watches || asksToWatch)
 		user := userOf(s)
 		hasSeat := m.hasSession(user, true) || m.deadline[user] != 0
 		if hasSeat && !slices.Contains(seated, user) {
@@ -98,7 +101,8 @@ func (x *run) ask(t *rapid.T) {
 	s := drawSession(t)
 	role := rapid.SampledFrom([]Role{Player, Player, Spectator}).Draw(t, "role")
 	was, isPresent := x.present[s]
-	if x.kicked[s] || isPresent && was == Player && role == Spectator {
+	playerAsksToWatch := isPresent && was == Player && role == Spectator
+	if x.kicked[s] || playerAsksToWatch {
 		t.Skip("the loop refuses that")
 	}
 	version := x.roster.Version()
@@ -107,7 +111,8 @@ func (x *run) ask(t *rapid.T) {
 	if isPresent && was != role {
 		delete(x.present, s)
 	}
-	if role == Player && (!isPresent || was != role) {
+	isNewRole := !isPresent || was != role
+	if role == Player && isNewRole {
 		x.deadline[userOf(s)] = max(x.deadline[userOf(s)], x.asked[s].until)
 	}
 	if role == Spectator && x.roster.Version() != version {

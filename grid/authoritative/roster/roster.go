@@ -181,7 +181,8 @@ func (r *Roster) put(m Member) {
 	if old != nil {
 		r.counts.add(old, -1)
 	}
-	if m.IsSeated() || (old != nil && old.IsSeated()) {
+	wasSeated := old != nil && old.IsSeated()
+	if m.IsSeated() || wasSeated {
 		r.version++
 	}
 	if m.State == Outside && !m.isListed {

@@ -180,7 +180,8 @@ func (w *world) awaitData(all []*guest) {
 		w.converse(all, 200*time.Millisecond)
 		for _, g := range all {
 			hasPrivateData := g.privateFrames > 0 && g.privateMessages > 0
-			if g.publicFrames == 0 || (!g.watches && !hasPrivateData) {
+			missesPrivateData := !g.watches && !hasPrivateData
+			if g.publicFrames == 0 || missesPrivateData {
 				return fmt.Sprintf("%v has got %d frames, %d with a private part, and %d private messages",
 					g.user, g.publicFrames, g.privateFrames, g.privateMessages)
 			}

@@ -1,0 +1,88 @@
+package authoritative_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/match"
+)
+
+func inputOf(c grid.Caller, id grid.ID, data string) []byte {
+	e := match.DataEvent{Kind: grid.StreamMatch, ID: id, Session: c.Session, Sender: c.User, Data: []byte(data)}
+	return e.Append(nil)
+}
+
+// said waits for a while, and returns what the handler has sent for the inputs "say …".
+func (w *world) said(wait time.Duration) (all []string) {
+	time.Sleep(wait)
+	for push := range strings.SplitSeq(w.pushed.take(), "; ") {
+		if text, found := strings.CutPrefix(push, "7 "); found {
+			all = append(all, strings.TrimSuffix(text, " <nil>"))
+		}
+	}
+	return all
+}
+
+func TestInputsOfAStoppedNodeMoveWithTheirMatch(t *testing.T) {
+	inWorld(t, func(w *world) {
+		const stopped = 3
+		id := w.create("saved")
+		ann := w.joined("ann", id)
+		w.hosts[1].Take(stopped, append([]byte{authoritative.TellData}, inputOf(ann, id, "say first")...), nil)
+		w.lead(2)
+		w.lead(1)
+		w.send(ann, id, "say second")
+		w.wantText(w.said(time.Second), "[first second]")
+	})
+}
+
+func TestHeldMessagesMoveWithADurableMatch(t *testing.T) {
+	inWorld(t, func(w *world) {
+		id, ann := w.seatedDealer("dealer durable")
+		w.send(ann, id, "wait")
+		time.Sleep(time.Millisecond)
+		w.send(ann, id, "say first")
+		w.send(ann, id, "wait")
+		time.Sleep(1500 * time.Millisecond) // into the second tick
+		w.lead(2)
+		w.send(ann, id, "say second")
+		w.wantText(w.said(5*time.Second), "[first second]")
+	})
+}
+
+// One event loop may notice the next host while another still has inputs for the previous one.
+func TestADetourWaitsForOtherEventLoops(t *testing.T) {
+	inWorld(t, func(w *world) {
+		id := w.create("saved")
+		ann := w.joined("ann", id)
+		w.send(ann, id, "say first")
+		w.wantText(w.said(time.Second), "[first]")
+
+		slow := w.hosts[2].NewSender()
+		slow.Send(grid.SlotOf(match.Key(id)), inputOf(ann, id, "say second"))
+		w.lead(2)
+		w.send(w.joined("bob", id), id, "say third")
+		time.Sleep(time.Second)
+		slow.Flush()
+		w.wantText(w.said(time.Second), "[second third]")
+	})
+}
+
+func TestTheNextHostWaitsForEarlierMessages(t *testing.T) {
+	inWorld(t, func(w *world) {
+		id := w.create("saved")
+		ann := w.joined("ann", id)
+		w.send(ann, id, "say first")
+		w.wantText(w.said(time.Second), "[first]")
+
+		const linkDelay = 250 * time.Millisecond
+		w.pushDelay.Store(int64(linkDelay))
+		w.lead(2)
+		w.send(ann, id, "say second")
+		w.wantText(w.said(linkDelay-time.Millisecond), "[]")
+		w.wantText(w.said(time.Second), "[second]")
+	})
+}
