@@ -83,7 +83,8 @@ func TestBoardsBound(t *testing.T) {
 func TestLargeMetadata(t *testing.T) {
 	const records = 150
 	b, c, large := New(), server, strings.Repeat("x", RecordMetadataBytesMax)
-	create, score := &CreateRequest{Board: "b", Metadata: large}, &SubmitRequest{Board: "b", Metadata: large}
+	create := &CreateRequest{Board: "b", Metadata: large}
+	score := &SubmitRequest{Board: "b", Owner: person(1), Metadata: large}
 	if _, err := (atLevel{b, 4}).write(&c, KindSubmit, 1, score); fault.Of(err).Setting != "record_metadata_bytes_max" {
 		t.Errorf("above the default: %v", err)
 	}

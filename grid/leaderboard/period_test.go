@@ -352,7 +352,11 @@ func TestTextsAreLimited(t *testing.T) {
 		"some cursor": {KindPage, &PageRequest{Board: "x", Rank: 1, Limit: 1, Cursor: []byte("mine")},
 			"unmodified cursor"},
 	} {
-		_, _, err := prepare(&server, c.kind, c.r)
+		by := server
+		if c.kind == KindSubmit {
+			by = player
+		}
+		_, _, err := prepare(&by, c.kind, c.r)
 		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, want %q", name, err, c.want)
 		}

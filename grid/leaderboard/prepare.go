@@ -210,14 +210,15 @@ func prepareOwners(
 	return key, appendPeriod(body, ends), nil
 }
 
-// orCaller replaces a zero owner id with the caller's user id.
+// orCaller replaces a zero owner id with a player's user id. A backend must name the owner, because
+// all backends share one user.
 func orCaller(c *grid.Caller, owner *grid.ID) error {
-	if *owner == (grid.ID{}) {
+	if *owner == (grid.ID{}) && !c.Server {
 		*owner = c.User
 	}
 	if *owner == (grid.ID{}) {
 		return fault.New(fault.InvalidArgument,
-			"this session has no user: name the owner of the record")
+			"owner is required, because the caller is not a player: set it to the record's user id")
 	}
 	return nil
 }

@@ -28,6 +28,19 @@ func TestOpsAreComplete(t *testing.T) {
 	}
 }
 
+func TestBackendMustNameTheOwner(t *testing.T) {
+	write, remove := &WriteRequest{Board: "x"}, &RemoveRequest{Board: "x"}
+	for kind, r := range map[grid.Kind]request{
+		KindSubmit: &SubmitRequest{Board: "x"}, KindWrite: write, KindSubmitRecord: write, KindAttempt: write,
+		KindSubmitAttempt: write, KindRemove: remove, KindWithdraw: remove, KindJoin: &JoinRequest{Board: "x"},
+		KindAround: &AroundRequest{Board: "x", Limit: 9},
+	} {
+		if _, _, err := prepare(&server, kind, r); fault.CodeOf(err) != fault.InvalidArgument {
+			t.Errorf("kind %#04x from a backend: %v", uint16(kind), err)
+		}
+	}
+}
+
 func TestRights(t *testing.T) {
 	const invalid, denied = fault.InvalidArgument, fault.PermissionDenied
 	me, other := player.User, person(77)
@@ -137,13 +150,13 @@ func TestPrepareLeavesOptionalAndLaterFields(t *testing.T) {
 		{KindCreate, "a17801", "2", "93a1780100"},
 		{KindCreate, "a1780102c3a0", "5", "94a1780102c3"},
 		{KindCreate, "a1780102c2a64064" + "61696c7900c00181a16101", "9", "96a1780102c2a64064" + "61696c79ce12cd5480"},
-		{KindSubmit, "a178c007", "3", "96a178c410" + me + "0700c0c3"},
-		{KindSubmit, "a178c007d0e0", "4", "96a178c410" + me + "07e0c0c3"},
-		{KindSubmit, "a178c00700a17bc2c2", "7", "96a178c410" + me + "0700a17bc3"},
-		{KindRemove, "a178", "1", "93a178c410" + me + "c3"},
+		{KindSubmit, "a178c410" + me + "07", "3", "96a178c410" + me + "0700c0c3"},
+		{KindSubmit, "a178c410" + me + "07d0e0", "4", "96a178c410" + me + "07e0c0c3"},
+		{KindSubmit, "a178c410" + me + "0700a17bc2c2", "7", "96a178c410" + me + "0700a17bc3"},
+		{KindRemove, "a178c410" + me, "2", "93a178c410" + me + "c3"},
 		{KindPage, "a1780203c0", "3", "93a1780203"},
 		{KindPage, "a178020300c0", "5", "93a1780203"},
-		{KindAround, "a178c00307", "4", "95a178c410" + me + "0307c3"},
+		{KindAround, "a178c410" + me + "0307", "4", "95a178c410" + me + "0307c3"},
 		{KindOwners, "a17891c410" + me + "07", "3", "93a17891c410" + me + "07"},
 		{KindInfo, "a178", "0", ""},
 		{KindSubmit, "a178c0", "2", ""},

@@ -175,7 +175,8 @@ func TestNamesOfPlayers(t *testing.T) {
 		if _, err := do(b, &server, KindCreate, 1, &CreateRequest{Board: "a"}, DecodeCreateReply); err != nil {
 			t.Fatal(err)
 		}
-		got, err := do(b, &c.caller, KindWrite, 2, &WriteRequest{Board: "a", Names: c.says}, DecodeWriteReply)
+		r := &WriteRequest{Board: "a", Owner: c.caller.User, Names: c.says}
+		got, err := do(b, &c.caller, KindWrite, 2, r, DecodeWriteReply)
 		if fault.CodeOf(err) != c.code || got.Record.Names != c.want {
 			t.Errorf("%q says %q: %+v, %v", c.caller.Names, c.says, got, err)
 		}

@@ -25,6 +25,10 @@ func Ops() []grid.Op {
 }
 
 func prepareList(c *grid.Caller, r ListRequest) (ListRequest, error) {
+	if c.Server && r.User == (grid.ID{}) {
+		return r, fault.New(fault.InvalidArgument,
+			"user is required, because the caller is not a player: set it to a user id")
+	}
 	err := onlyOwn(c, &r.User, "list")
 	return r, err
 }

@@ -49,6 +49,7 @@ func TestPrepare(t *testing.T) {
 		"list own by name":     {player, KindList, &ListRequest{User: alice, After: 3}, alice, fault.OK},
 		"list another's":       {player, KindList, &ListRequest{User: bob}, bob, denied},
 		"server lists":         {server, KindList, &ListRequest{User: bob}, bob, fault.OK},
+		"server lists no user": {server, KindList, &ListRequest{}, bob, invalid},
 		"nobody lists":         {nobody, KindList, &ListRequest{}, bob, invalid},
 		"track":                {player, KindTrack, &TrackRequest{room("a"), long, false}, alice, fault.OK},
 		"status too long":      {player, KindTrack, &TrackRequest{room("a"), long + "x", false}, alice, invalid},

@@ -58,7 +58,7 @@ func TestBoards(t *testing.T) {
 // TestErrors checks that errors from Prepare, the slot and the client all reach the caller.
 func TestErrors(t *testing.T) {
 	c := slottest.New().Client()
-	submit := &leaderboard.SubmitRequest{Board: "none", Score: 1}
+	submit := &leaderboard.SubmitRequest{Board: "none", Owner: grid.ID{2}, Score: 1}
 	for _, x := range []struct {
 		kind   grid.Kind
 		caller grid.Caller
