@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"database/sql"
 	"encoding/json"
+	"fmt"
 	"strings"
 
 	"github.com/heroiclabs/nakama-common/rtapi"
@@ -101,23 +102,22 @@ func afterBoth[R, Q any](
 	})
 }
 
-// isMessage reports whether clients can send the named message. Nakama accepts hooks for any name
-// and never calls them, so another name is only logged.
-func (i *initializer) isMessage(name string) bool {
-	is, _ := hook.Realtime(name)
-	if !is {
-		i.env.Load().Host.Log.Warn("a module registers a realtime hook for a message that clients "+
-			"do not send; it will never run", "name", name)
+// checkMessage returns an error unless the named realtime message can have hooks. Nakama accepts
+// any name, so a misspelt one leaves the message unguarded.
+func checkMessage(name string) error {
+	if is, _ := hook.Realtime(name); !is {
+		return fmt.Errorf("cannot register a realtime hook for %s, because it would never run: "+
+			"use one of %s", name, strings.Join(hook.Messages(), ", "))
 	}
-	return is
+	return nil
 }
 
 func (i *initializer) RegisterBeforeRt(
 	name string, fn func(Context, Logger, *sql.DB, Nakama, *rtapi.Envelope) (*rtapi.Envelope,
 		error),
 ) error {
-	if !i.isMessage(name) {
-		return nil
+	if err := checkMessage(name); err != nil {
+		return err
 	}
 	return before(i, name, fn)
 }
@@ -125,8 +125,8 @@ func (i *initializer) RegisterBeforeRt(
 func (i *initializer) RegisterAfterRt(
 	name string, fn func(Context, Logger, *sql.DB, Nakama, *rtapi.Envelope, *rtapi.Envelope) error,
 ) error {
-	if !i.isMessage(name) {
-		return nil
+	if err := checkMessage(name); err != nil {
+		return err
 	}
 	return afterBoth(i, name, fn)
 }

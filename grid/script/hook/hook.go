@@ -36,8 +36,7 @@ type Script struct {
 }
 
 // Join builds the hooks for all transports from a map of scripts, keyed by lower-case request name.
-// It returns an error for an unknown name. It logs a warning for a hook on a Nakama request that
-// Throng does not support. Hooks that fail at run time are logged to the same logger.
+// It returns an error for an unknown name. Hooks that fail at run time are logged.
 func Join(scripts map[string]Script, ops []grid.Op, log *slog.Logger) (call.Hooks, error) {
 	hooks := call.Hooks{Named: make(map[string]*call.Hook),
 		Ops: make(map[grid.Kind]func(*grid.Caller, []byte) *call.Hook)}
@@ -47,9 +46,6 @@ func Join(scripts map[string]Script, ops []grid.Op, log *slog.Logger) (call.Hook
 			s := &script{r.inCamelCase(scripts[name]), r.name, log}
 			e := named{r, &ignored{log: log, name: r.name}}
 			hooks.Named[cmp.Or(r.envelope, r.name)] = s.hook(e)
-		} else if unsupported(name) {
-			log.Warn("a module registered a hook for an unsupported request; it will never run",
-				"name", name)
 		} else if err := checkName(name, ops, ways); err != nil {
 			return call.Hooks{}, err
 		}
@@ -102,7 +98,7 @@ func viewsByKind(ops []grid.Op) map[grid.Kind][]view {
 // CheckName returns an error if a hook cannot be registered under this request name. It ignores
 // case.
 func CheckName(name string, ops []grid.Op) error {
-	if lower := strings.ToLower(name); requests()[lower] != nil || unsupported(lower) {
+	if requests()[strings.ToLower(name)] != nil {
 		return nil
 	}
 	return checkName(name, ops, viewsByKind(ops))

@@ -110,13 +110,12 @@ func TestEveryOperation(t *testing.T) {
 	}
 }
 
-// TestNames checks that registering a hook under an invalid name fails. A hook for a Nakama request that Throng does
-// not support only logs a warning.
+// TestNames checks that registering a hook under an invalid name fails.
 func TestNames(t *testing.T) {
 	for name, want := range map[string]string{
 		"nonsense": "no such request", "board.submit": "register it for WriteLeaderboardRecord",
 		"board.create": "players cannot", "apple": "no such request",
-		"authenticateapple": "", "getsubscription": "", "pong": "WARN", "wallet.get": "",
+		"authenticateapple": "", "getsubscription": "", "pong": "no such request", "wallet.get": "",
 	} {
 		var said strings.Builder
 		if _, err := Join(map[string]Script{name: {}}, ops, slog.New(slog.NewTextHandler(&said, nil))); err != nil {

@@ -79,6 +79,3 @@ func Methods() []string {
 
 // Messages returns the sorted names of the realtime messages that can have hooks.
 func Messages() []string { return slices.Sorted(maps.Keys(nakama.Messages)) }
-
-// unsupported reports whether a lower-case name is a Nakama request that Throng does not implement.
-func unsupported(name string) bool { return name == "pong" }

@@ -29,7 +29,7 @@ func TestLuaCheck(t *testing.T) {
 		{`local nk = require("nakama") nk.register_rpc(print, "f")
 			nk.register_rpc(print, "F")`, true, "only the last function is called (a.lua:2 rpc f)\n1 module"},
 		{`require("nakama").register_req_after(print, "MatchJoin")`, true, "use register_rt_after (a.lua:1 MatchJoin)"},
-		{`require("nakama").register_rt_before(print, "Pong")`, true, "it will never run (pong)"},
+		{`require("nakama").register_rt_before(print, "Pong")`, false, "there is no such request"},
 	} {
 		dir := t.TempDir()
 		program.Must(t, os.WriteFile(filepath.Join(dir, "a.lua"), []byte(x.source), 0o600))
