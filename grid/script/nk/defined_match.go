@@ -43,7 +43,6 @@ type definedMatch struct {
 	call      Call // from the match handler's running callback
 	functions gameFunctions
 	inputs    Table
-	warned    bool // of a missing recipient
 }
 
 // gameFunctions are the script's side of defined.Game.
@@ -144,8 +143,7 @@ func matchCode(c Call) { c.ReturnString(c.defined().host.Code()) }
 // script passes false for a recipient that is undefined.
 func sendDefined(c Call) {
 	if c.Arg(3).Kind == KindBool {
-		c.defined().warnOfMissingRecipient(c)
-		return
+		c.refuseMissingRecipient()
 	}
 	var to []grid.SessionID
 	if c.has(3) {
@@ -158,15 +156,6 @@ func sendDefined(c Call) {
 		}
 	}
 	c.sendValue(c.CheckKind(1, KindString).Text(), c.Arg(2), to)
-}
-
-func (m *definedMatch) warnOfMissingRecipient(c Call) {
-	if !m.warned {
-		m.warned = true
-		c.Log.Warn("a match's message was not sent, because its recipient is missing; "+
-			"to reach everyone, leave the argument out", "name", c.Arg(1).Text(),
-			"match", match.Name(c.match.id))
-	}
 }
 
 // answerDefined implements answer(call, name, value).
