@@ -3,6 +3,7 @@ package friend
 import (
 	"context"
 	"errors"
+	"iter"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
@@ -55,13 +56,14 @@ func Unblocked(r record.Reader, who grid.ID, others ...grid.ID) (fine []grid.ID,
 	return fine, nil
 }
 
-// membersMax is the number of stream members that MayJoin checks for blocks.
-const membersMax = 1000
+// lookupsMax is how many of a stream's members MayJoin looks up in the database. In a larger
+// stream, it is cheaper to read the caller's blocks.
+const lookupsMax = 1000
 
 // MayJoin returns ErrApart if there is a block between the caller and any user on the stream.
 // Blocks are ignored if the caller already has a place in the match; see MayJoinWith.
 func MayJoin(ctx context.Context, s *grid.Services, c *grid.Caller, key []byte) error {
-	there, err := members(ctx, s, key)
+	there, err := candidates(ctx, s, c.User, key)
 	if err != nil || len(there) == 0 {
 		return err
 	}
@@ -84,20 +86,72 @@ func MayJoinWith(
 	return refusal
 }
 
-// members returns the users on a stream, excluding hidden presences.
-func members(ctx context.Context, s *grid.Services, key []byte) (all []grid.ID, err error) {
-	r := presence.ListRequest{Key: key, Limit: presence.PageMembersMax}
-	for {
-		page, err := call.Do(ctx, s.Calls, grid.Caller{Server: true}, presence.List, &r)
+// candidates returns the users on a stream who may have a block with a player.
+func candidates(
+	ctx context.Context, s *grid.Services, who grid.ID, key []byte,
+) (users []grid.ID, _ error) {
+	var blocks map[grid.ID]bool // nil until the stream turns out to be large
+	for user, err := range members(ctx, s, key) {
 		if err != nil {
 			return nil, err
 		}
-		for _, m := range page.Members {
-			all = append(all, m.User)
+		if blocks == nil && len(users) == lookupsMax {
+			blocks, err = blocksOf(ctx, s.Records, who)
+			if err != nil || len(blocks) == 0 {
+				return nil, err
+			}
+			users = slices.DeleteFunc(users, func(user grid.ID) bool { return !blocks[user] })
 		}
-		if r.After = page.Next; r.After == 0 || len(all) >= membersMax {
-			return all, nil
+		if blocks == nil || blocks[user] {
+			users = append(users, user)
 		}
+	}
+	return users, nil
+}
+
+// members yields the users on a stream, excluding hidden presences. An error ends the sequence.
+func members(ctx context.Context, s *grid.Services, key []byte) iter.Seq2[grid.ID, error] {
+	return func(yield func(grid.ID, error) bool) {
+		r := presence.ListRequest{Key: key, Limit: presence.PageMembersMax}
+		for {
+			page, err := call.Do(ctx, s.Calls, grid.Caller{Server: true}, presence.List, &r)
+			if err != nil {
+				yield(grid.ID{}, err)
+				return
+			}
+			for _, m := range page.Members {
+				if !yield(m.User, nil) {
+					return
+				}
+			}
+			if page.Next == 0 {
+				return
+			}
+			r.After = page.Next
+		}
+	}
+}
+
+// blocksOf returns the users who have blocked a player, or are blocked by the player.
+func blocksOf(ctx context.Context, s record.Store, who grid.ID) (map[grid.ID]bool, error) {
+	blocks := make(map[grid.ID]bool)
+	rows := record.Range{Index: byState, Prefix: []record.Value{record.UUID(who)},
+		From: []record.Value{record.Uint(uint64(Blocked))}, Limit: record.RowsMax}
+	for {
+		page, err := tables.Scan(ctx, s, Table, rows)
+		if errors.Is(err, record.ErrNone) { // without a database, nobody can block
+			return nil, nil
+		}
+		if err != nil {
+			return nil, err
+		}
+		for _, row := range page.Rows {
+			blocks[sideOf(row).other] = true
+		}
+		if page.Next == nil {
+			return blocks, nil
+		}
+		rows.After = page.Next
 	}
 }
 

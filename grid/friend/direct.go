@@ -3,7 +3,6 @@ package friend
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
@@ -47,10 +46,13 @@ func entered(ctx context.Context, s grid.Services, c *grid.Caller, key []byte) e
 	if other == c.User {
 		other = grid.ID(key[17:])
 	}
-	there, err := members(ctx, &s, key)
-	if err != nil || other == c.User || c.Shadowed || c.MutedUntil != 0 ||
-		slices.Contains(there, other) {
-		return err
+	if other == c.User || c.Shadowed || c.MutedUntil != 0 {
+		return nil
+	}
+	for user, err := range members(ctx, &s, key) {
+		if err != nil || user == other {
+			return err
+		}
 	}
 	n, p := notification.Chat(c.User, c.Username), new(record.Plan)
 	notification.Plan(p, other, n.ID)

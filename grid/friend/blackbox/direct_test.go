@@ -1,7 +1,10 @@
 package friend_test
 
 import (
+	"cmp"
 	"errors"
+	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
@@ -53,6 +56,44 @@ func TestMayJoin(t *testing.T) {
 	}
 	if err := enter(cat); err != nil {
 		t.Errorf("another does not join: %v", err)
+	}
+}
+
+// TestMayJoinALargeMatch checks blocks in both directions, with the first and the last of over a thousand players.
+func TestMayJoinALargeMatch(t *testing.T) {
+	names := make([]string, 1204)
+	for i := range names {
+		names[i] = fmt.Sprint("player", i)
+	}
+	shards := slottest.New()
+	p := newPlayersOn(t, shards, names...)
+	p.connect(t, shards)
+	key := string(grid.AppendKey(nil, grid.StreamMatch, make([]byte, 16)))
+	enter := func(c grid.Caller) error {
+		_, err := call.Do(t.Context(), p.calls, c, session.Enter, &session.TrackRequest{Key: key})
+		return err
+	}
+	outside, inside := p.all[:4], p.all[4:]
+	for _, c := range inside {
+		if err := enter(c); err != nil {
+			t.Fatal(err)
+		}
+	}
+	// A stream lists its members in the order of their sessions.
+	slices.SortFunc(inside, func(a, b grid.Caller) int { return cmp.Compare(a.Session, b.Session) })
+	first, last := inside[0], inside[len(inside)-1]
+	for _, pair := range [][2]grid.Caller{
+		{outside[0], first}, {outside[1], last}, {last, outside[2]}, {outside[3], outside[0]},
+	} {
+		r := &friend.ChangeRequest{Users: []grid.ID{pair[1].User}}
+		if _, err := call.Do(t.Context(), p.calls, pair[0], friend.Block, r); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for i, want := range []error{friend.ErrApart, friend.ErrApart, friend.ErrApart, nil} {
+		if err := enter(outside[i]); err != want {
+			t.Errorf("player %d joins: %v, want %v", i, err, want)
+		}
 	}
 }
 
