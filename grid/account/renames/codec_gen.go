@@ -46,7 +46,7 @@ func appendPage(b []byte, r Page) []byte {
 	for i := range r.Renames {
 		b = appendRename(b, r.Renames[i])
 	}
-	b = pack.AppendBool(b, r.Full)
+	b = pack.AppendBool(b, r.Long)
 	return b
 }
 
@@ -63,7 +63,7 @@ func decodePage(in *pack.Cursor) (r Page, err error) {
 		list = append(list, e)
 	}
 	r.Renames = list
-	r.Full = in.Bool()
+	r.Long = in.Bool()
 	err = in.End(more)
 	return r, err
 }

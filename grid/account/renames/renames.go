@@ -1,7 +1,8 @@
 // Package renames queues changes of name until the leaderboards have them.
 //
 // The command that renames a player also sends the former name to the queue, so a crash cannot
-// lose it. The queue is in one slot, whose lock guards it. It drops renames while it is full.
+// lose it. The queue is in one slot, whose lock guards it. Only the node's limit on memory
+// bounds it, which refuses the renames themselves.
 package renames
 
 import (
@@ -13,11 +14,11 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// The limits on the queue.
-const (
-	WaitingMax = 1 << 16 // renames that wait for the leaderboards
-	PageMax    = 200     // renames that Next returns
-)
+// PageMax is the number of renames that Next returns.
+const PageMax = 200
+
+// longQueue is the length at which Page.Long is set. Below losslessLevel, it is also the limit.
+const longQueue = 1 << 16
 
 const (
 	kindAdd    grid.Kind = 0x3981
@@ -32,6 +33,9 @@ const queueLevel = 4
 
 // exactRemoveLevel is the feature level from which Remove needs a rename that is in the queue.
 const exactRemoveLevel = 6
+
+// losslessLevel is the feature level from which a long queue drops no renames.
+const losslessLevel = 8
 
 // Feature declares the queue.
 var Feature = grid.Feature{
@@ -70,7 +74,7 @@ func Add(t *grid.Turn, user grid.ID, was string) {
 //codec:generate reply
 type Page struct {
 	Renames []Rename
-	Full    bool // the queue drops new renames
+	Long    bool // the leaderboards are far behind
 }
 
 //codec:generate command
@@ -110,7 +114,8 @@ func (q *queue) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 }
 
 func (q *queue) add(t *grid.Turn, r Rename) error {
-	if r.Stamp = t.Stamp; len(q.all) < WaitingMax {
+	r.Stamp = t.Stamp
+	if t.FeatureLevel >= losslessLevel || len(q.all) < longQueue {
 		q.push(r)
 	}
 	return nil
@@ -141,7 +146,7 @@ func (q *queue) outdated(t *grid.Turn, r Rename) bool {
 }
 
 func (q *queue) next(nextQuery) (Page, error) {
-	return Page{q.all[:min(len(q.all), PageMax)], len(q.all) == WaitingMax}, nil
+	return Page{q.all[:min(len(q.all), PageMax)], len(q.all) >= longQueue}, nil
 }
 
 // HasUser implements grid.PersonalState.

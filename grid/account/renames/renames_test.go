@@ -47,13 +47,16 @@ func TestModel(t *testing.T) {
 	}
 }
 
-func TestFullQueue(t *testing.T) {
-	q := new(queue)
-	for range WaitingMax + 1 {
-		_ = q.add(new(grid.Turn), Rename{})
-	}
-	if page, _ := q.next(nextQuery{}); !page.Full || len(q.all) != WaitingMax {
-		t.Errorf("%d renames wait, and Full is %v", len(q.all), page.Full)
+func TestLongQueueDropsNothing(t *testing.T) {
+	const added = longQueue + 1
+	for level, want := range map[uint64]int{losslessLevel - 1: longQueue, losslessLevel: added} {
+		q, turn := new(queue), &grid.Turn{FeatureLevel: level}
+		for range added {
+			_ = q.add(turn, Rename{})
+		}
+		if page, _ := q.next(nextQuery{}); !page.Long || len(q.all) != want {
+			t.Errorf("level %d: %d renames wait, and Long is %v", level, len(q.all), page.Long)
+		}
 	}
 }
 

@@ -43,8 +43,8 @@ func sendBatch(ctx context.Context, s *grid.Services, log *slog.Logger) (more bo
 	batch := page.Renames
 	if err != nil || len(batch) == 0 {
 		return false, err
-	} else if page.Full {
-		log.Warn("too many renames are waiting, so some players' scores keep the old name")
+	} else if page.Long {
+		log.Warn("many renames are waiting, so scores get their players' new names late")
 	}
 	last, more := batch[len(batch)-1], len(batch) == renames.PageMax
 	if !more || s.Clock.Micros()-last.Stamp < pause.Microseconds() {

@@ -283,7 +283,6 @@ groups:
       - {limit: grid/chat/revision.SlotBytesMax, bounds: "such texts in one slot", hit: the oldest is deleted}
       - {limit: grid/note.CharactersMax, bounds: "characters in a note", hit: INVALID_ARGUMENT}
       - {limit: grid/note.PageMax, hit: INVALID_ARGUMENT}
-      - {limit: grid/account/renames.WaitingMax, hit: "scores keep the old name until their next write, and the node logs a warning"}
       - {limit: grid/touch.NotesMax, hit: "`admin damage list` reports a gap"}
       - {limit: grid/tombstone.ScoresMax, hit: an import lists the others as not restored}
       - {limit: netio/admin/game.ImportObjectsMax, hit: INVALID_ARGUMENT}
