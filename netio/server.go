@@ -210,7 +210,8 @@ func (s *Server) stop() {
 	})
 }
 
-// SetServerKeys replaces Options.ServerKey with keys, one per line. Open sessions stay open.
+// SetServerKeys replaces Options.ServerKey with keys, one per line. Backends that have connected
+// with another key are disconnected at the next tick.
 func (s *Server) SetServerKeys(keys string) { s.sessions.SetServerKeys(keys) }
 
 // Recheck recovers from lost pushes. It compares this node's view of each session with the state in

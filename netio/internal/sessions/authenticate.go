@@ -2,6 +2,7 @@ package sessions
 
 import (
 	"errors"
+	"strings"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
@@ -9,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid/manual"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/netio/credential"
+	"github.com/thronggrid/throng/netio/internal/conns"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -58,6 +60,9 @@ func (l *Loop) authenticate(k *Client, h *wire.Hello) {
 		return
 	}
 	id, err := l.server.identify(h)
+	if id.server {
+		l.keys[k] = strings.Clone(h.Credential)
+	}
 	l.authenticated(k, id, err)
 }
 
@@ -126,3 +131,16 @@ func (s *Server) identifyToken(h *wire.Hello) (id identity, err error) {
 
 // SetServerKeys replaces Options.ServerKey with keys, one per line.
 func (s *Server) SetServerKeys(keys string) { s.serverKeys.Set(keys) }
+
+// dropRemovedKeys disconnects the backends whose server key is no longer accepted.
+func (l *Loop) dropRemovedKeys() {
+	for k, key := range l.keys {
+		if k.State != conns.Open || l.server.serverKeys.Has(key) {
+			continue
+		}
+		// The reason Unauthenticated would end the SDK's client. After this one, a backend that has
+		// the new key resumes its session, and its pending calls are answered first.
+		k.GoodbyeWith(wire.Goodbye{Reason: wire.Shutdown,
+			Text: "this connection's server key was removed: reconnect with the new key"})
+	}
+}

@@ -120,6 +120,7 @@ type Loop struct {
 	sanctions map[*Client]sanction          // too rare for a Client field
 	vars      map[*Client]map[string]string // the variables of the sessions that have any
 	versions  map[*Client]string            // the game versions of the hellos that have one
+	keys      map[*Client]string            // the server keys that backends have presented
 	watched   map[*Client]*grid.Caller      // the clients that were passed to Options.Sockets
 	// logins holds grid.Grant.Login for the binary protocol's connections. Other protocols can
 	// neither get tokens nor link logins.
@@ -145,6 +146,7 @@ func (l *Loop) Init(
 	l.detaching = make(map[uint64]*detach)
 	l.vars = make(map[*Client]map[string]string)
 	l.versions = make(map[*Client]string)
+	l.keys = make(map[*Client]string)
 	l.logins = make(map[*Client]grid.ID)
 	l.watched = make(map[*Client]*grid.Caller)
 	l.sanctions = make(map[*Client]sanction)
@@ -161,6 +163,7 @@ func (l *Loop) MaintainSessions(ticked bool) (more bool) {
 	l.noticeExits()
 	if ticked {
 		l.retryDetaches()
+		l.dropRemovedKeys()
 		l.recheck.want(&l.recheck.failed)
 	}
 	l.maintainMoves(ticked)
@@ -192,6 +195,7 @@ func (l *Loop) EndClient(k *Client) {
 	l.sanction(k, sanction{})
 	delete(l.vars, k)
 	delete(l.versions, k)
+	delete(l.keys, k)
 	delete(l.logins, k)
 	if c := l.watched[k]; c != nil {
 		delete(l.watched, k)
