@@ -46,6 +46,7 @@ type conn struct {
 		last    uint64               // ID of the most recent outgoing call
 		calls   map[uint64]peer.Done // outgoing calls awaiting a reply
 		open    map[uint64]struct{}  // incoming calls awaiting a reply
+		proofs  []byte               // the peer's last frameSecrets
 	}
 }
 

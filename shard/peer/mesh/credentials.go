@@ -33,8 +33,8 @@ type credentials struct {
 	verifies bool
 }
 
-// SetCredentials replaces Options.Secret, ExtraSecret and Certificates for new connections.
-// Established connections stay open.
+// SetCredentials replaces Options.Secret, ExtraSecret and Certificates. An established connection
+// is closed unless its peer has proved one of the two secrets. Certificates are not checked again.
 func (m *Mesh) SetCredentials(secret, extra []byte, certificates *Certificates) error {
 	o := m.o
 	o.Secret = secret
@@ -48,6 +48,11 @@ func (m *Mesh) SetCredentials(secret, extra []byte, certificates *Certificates) 
 		return err
 	}
 	m.credentials.Store(c)
+	for _, n := range *m.nodes.Load() {
+		for _, l := range n.links {
+			l.followCredentials()
+		}
+	}
 	return nil
 }
 

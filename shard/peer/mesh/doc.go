@@ -50,7 +50,7 @@
 //	| reason | text bytes | clock | text | proof    |
 //	+--------+------------+-------+------+----------+
 //
-// A frame, whose type is message, call, reply or ping (frame.go):
+// A frame, whose type is message, call, reply, ping or secrets (frame.go):
 //
 //	 0            4      5         6   8      16
 //	+------------+------+---------+---+------+------+
@@ -71,6 +71,7 @@
 //	    a new one.
 //	I6  A message is sent in plain text only below EncryptedLevel, and only to a peer that has
 //	    proved with the secret that it runs 0.7.0.
+//	I7  A link stays connected only while the peer has proved a present secret (rotation.go).
 //
 // # Failures
 //

@@ -17,6 +17,7 @@ const (
 	frameTooLong  frameType = 5 // error reply: the reply was too large
 	framePing     frameType = 6 // body: the sender's clock
 	framePong     frameType = 7 // body: the ping's timestamp, then the responder's clock
+	frameSecrets  frameType = 8 // body: a proof for each of the sender's secrets; see rotation.go
 )
 
 const (
@@ -29,7 +30,7 @@ const (
 type head struct {
 	length    uint32 // body length
 	frameType frameType
-	channel   peer.Channel // 0 for pings and pongs
+	channel   peer.Channel // 0 for pings, pongs and secrets
 	call      uint64       // call ID for calls and replies, otherwise 0
 }
 
@@ -64,6 +65,13 @@ func decodeHead(b []byte) (head, error) {
 		}
 		if h.length != want || h.channel != 0 || h.call != 0 {
 			return h, fmt.Errorf("a ping or pong has %d bytes, channel %d, call %d",
+				h.length, h.channel, h.call)
+		}
+		return h, nil
+	case frameSecrets:
+		isWhole := h.length%proofBytes == 0 && h.length <= secretsMax*proofBytes
+		if !isWhole || h.channel != 0 || h.call != 0 {
+			return h, fmt.Errorf("the proofs of secrets have %d bytes, channel %d, call %d",
 				h.length, h.channel, h.call)
 		}
 		return h, nil

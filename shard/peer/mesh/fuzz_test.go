@@ -12,6 +12,7 @@ import (
 // FuzzFrames checks that incoming bytes are handled the same way however they are split into reads. The read buffer
 // must stay proportional to the input's size.
 func FuzzFrames(f *testing.F) {
+	f.Add(append(head{frameType: frameSecrets, length: proofBytes}.append(nil), make([]byte, proofBytes)...), 7)
 	f.Add(head{frameType: framePing, length: pingBytes}.append(nil), 3)
 	f.Add(append(unanswered(1), unanswered(2)...), 17)
 	f.Add(append(head{frameType: frameMessage, channel: peer.Raft, length: 2}.append(nil), "ab"...), 5)

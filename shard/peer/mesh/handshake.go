@@ -1,9 +1,11 @@
 package mesh
 
 import (
+	"bytes"
 	"crypto/tls"
 	"errors"
 	"net"
+	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid/core/clock"
@@ -21,7 +23,8 @@ type handshake struct {
 	// credentials stay the same for the whole handshake. Otherwise a reload could combine an
 	// unverified certificate with an empty secret.
 	credentials *credentials
-	isPlainText bool // see plaintext.go
+	isPlainText bool   // see plaintext.go
+	secret      []byte // the cluster secret that the peer has proved
 
 	offset, roundTrip time.Duration // how far the peer's clock is ahead, ± roundTrip/2
 }
@@ -55,7 +58,17 @@ func (g *handshake) proofKeys() ([][]byte, error) {
 	if g.isPlainText || g.them.versionMax < versionTLS {
 		return g.oldProofKeys()
 	}
-	return g.credentials.sessionKeys(g.stream.Conn.(*tls.Conn))
+	return g.credentials.sessionKeys(g.session())
+}
+
+// session returns the TLS session of a connection that is not in plain text.
+func (g *handshake) session() *tls.Conn { return g.stream.Conn.(*tls.Conn) }
+
+func (g *handshake) roles() (ours, theirs role) {
+	if g.dialed != "" {
+		return dialler, accepter
+	}
+	return accepter, dialler
 }
 
 // dialHandshake runs the dialler's side of the handshake. The nodes exchange hello messages and
@@ -104,6 +117,7 @@ func (m *Mesh) dialHandshake(g *handshake, check func(*hello) *peer.Refusal) err
 	case theirs.reason != 0:
 		return &peer.Refusal{Reason: theirs.reason, Text: theirs.text, ByPeer: true}
 	}
+	g.secret = g.credentials.secrets[0]
 	return nil
 }
 
@@ -146,6 +160,8 @@ func (m *Mesh) acceptHandshake(g *handshake) (
 	case theirs.reason != 0:
 		refusal = &peer.Refusal{Reason: theirs.reason, Text: theirs.text, ByPeer: true}
 	default:
+		i := slices.IndexFunc(keys, func(key []byte) bool { return bytes.Equal(key, theirs.key) })
+		g.secret = g.credentials.secrets[i]
 		refusal = m.checkCompatible(g)
 	}
 	return seal, refusal, nil

@@ -100,6 +100,7 @@ func (l *link) run() {
 func (l *link) readAll(c *conn) {
 	began := l.mesh.o.Clock.Micros()
 	c.lastRead.Store(began)
+	c.followCredentials()
 	l.senders.Store(c)
 	written := make(chan struct{})
 	go func() {

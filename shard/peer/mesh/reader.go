@@ -86,7 +86,7 @@ func (c *conn) consume(b []byte) (used, need int, err error) {
 	return used, 0, nil
 }
 
-// handle dispatches one incoming frame: a ping, pong, message, call or reply.
+// handle dispatches one incoming frame: a ping, pong, proof, message, call or reply.
 func (c *conn) handle(h head, body []byte) error {
 	switch h.frameType {
 	case framePing:
@@ -96,6 +96,9 @@ func (c *conn) handle(h head, body []byte) error {
 		return nil
 	case framePong:
 		return c.measure(body)
+	case frameSecrets:
+		c.keepProofs(body)
+		return nil
 	}
 	if (h.channel == peer.Snapshot) != (c.link.purpose == forBulk) {
 		return fmt.Errorf("channel %d on the wrong connection", h.channel)

@@ -105,6 +105,6 @@ func theirs(err error) bool {
 		return false
 	}
 	ours := []error{errSilent, errStuck, errReplaced, errRemoved, errClosing, errIdle, errFull,
-		errCrossed, errSlow, errGarbage, errPlainText}
+		errCrossed, errSlow, errGarbage, errPlainText, errSecretRemoved}
 	return !slices.ContainsFunc(ours, func(e error) bool { return errors.Is(err, e) })
 }
