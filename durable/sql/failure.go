@@ -31,6 +31,9 @@ const (
 // errUnusable marks a database that this cluster cannot use.
 var errUnusable = errors.New("the database cannot be used")
 
+// IsPermanent reports whether waiting cannot cure a non-nil error of the database.
+func IsPermanent(err error) bool { return classify(err) == permanent }
+
 // classify returns the category of a non-nil database error, which decides whether the transaction
 // is retried.
 func classify(err error) failure {

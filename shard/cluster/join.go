@@ -96,16 +96,37 @@ func (n *Node) join(ctx context.Context) error {
 			if err == nil {
 				return n.createCluster()
 			}
-			reason = "the cluster cannot be created yet: " + err.Error()
-			if n.liveness.logged.first(reason) {
-				n.log.Warn("the cluster cannot be created yet; retrying", "error", err)
-			}
+			reason = n.explainNotNew(err)
 		}
 		n.waits(reason)
 		if err := clock.Sleep(ctx, n.clock, joinPause); err != nil {
 			return fmt.Errorf("join the cluster: %w", err)
 		}
 	}
+}
+
+// awaitNew returns the result of Options.CheckNew, once that is known. A node without Join has no
+// other cluster to wait for.
+func (n *Node) awaitNew(ctx context.Context) error {
+	for {
+		err := n.checkNew(ctx)
+		if fault.CodeOf(err) != fault.Unavailable {
+			return err
+		}
+		n.waits(n.explainNotNew(err))
+		if err := clock.Sleep(ctx, n.clock, joinPause); err != nil {
+			return fmt.Errorf("create the cluster: %w", err)
+		}
+	}
+}
+
+// explainNotNew logs an error of Options.CheckNew once, and returns it as a reason to wait.
+func (n *Node) explainNotNew(err error) string {
+	reason := "the cluster cannot be created yet: " + err.Error()
+	if n.liveness.logged.first(reason) {
+		n.log.Warn("the cluster cannot be created yet; retrying", "error", err)
+	}
+	return reason
 }
 
 func (n *Node) checkNew(ctx context.Context) error {

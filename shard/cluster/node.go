@@ -192,6 +192,11 @@ func (n *Node) ensureNumber(ctx context.Context) error {
 	// Restored data needs a cluster of its own, and the other nodes may not run yet. If one of them
 	// is still in another cluster, checkJoin stops this node.
 	restoresCluster := o.Bootstrap && table != nil
+	if len(o.Join) == 0 && table == nil {
+		if err := n.awaitNew(ctx); err != nil {
+			return err
+		}
+	}
 	if len(o.Join) == 0 || restoresCluster {
 		return n.createCluster()
 	}

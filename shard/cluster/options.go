@@ -32,8 +32,8 @@ type Options struct {
 	// Only one of the nodes may have it.
 	Bootstrap bool
 	Join      []string // peer addresses of existing nodes
-	// CheckNew, if set, is called once all the other addresses in Join are new. While it returns an
-	// error, the node creates no cluster and keeps trying to join.
+	// CheckNew, if set, must succeed before a node with a new directory creates a cluster. With
+	// Join, the node keeps trying to join meanwhile. Without Join, only UNAVAILABLE is retried.
 	CheckNew func(context.Context) error
 
 	Addresses Addresses

@@ -7,6 +7,7 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"strings"
 	"sync"
 	"testing"
 
@@ -132,5 +133,38 @@ func TestBootstrapWaitsForAnUnusedDatabase(t *testing.T) {
 		})
 		cancel()
 		starts.Wait()
+	}
+}
+
+// Without join, a node that has lost its disk must not serve an empty game while its database is down.
+func TestEmptyNodeWaitsForItsDatabase(t *testing.T) {
+	database, url := postgres.NewProxy(t, postgres.Start(t).Empty(t))
+	database.Up(t)
+	c := testConfig(t)
+	c.Node.DatabaseURL = url
+	lost := startNode(t, c)
+	owner := lost.core.Topology.Topology().Cluster.String()
+	program.Must(t, lost.Stop(t.Context()))
+
+	for _, bootstrap := range []bool{true, false} {
+		database.Down()
+		c := testConfig(t)
+		c.Node.DatabaseURL, c.Cluster.Bootstrap, c.HTTP.Addr = url, bootstrap, program.FreeAddr(t)
+		started := make(chan error, 1)
+		go func() {
+			n, err := Start(t.Context(), Options{Config: c, Cores: 1})
+			if err == nil {
+				err = n.Stop(context.Background())
+			}
+			started <- err
+		}()
+		program.Eventually(t, "the node waits or has started", func() bool {
+			r, err := program.Caller{Addr: c.HTTP.Addr}.Try(t.Context(), "GET", "/readyz", "")
+			return len(started) > 0 || err == nil && strings.Contains(r.Body, "database")
+		})
+		database.Up(t)
+		if err := <-started; err == nil || !strings.Contains(err.Error(), owner) {
+			t.Errorf("bootstrap is %v, and the start returns %v", bootstrap, err)
+		}
 	}
 }

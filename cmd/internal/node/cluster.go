@@ -17,6 +17,8 @@ import (
 	records "github.com/thronggrid/throng/durable/record"
 	"github.com/thronggrid/throng/durable/wal"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/durable/sql"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio"
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/assembly"
@@ -154,13 +156,16 @@ func (n *Node) checkNewGame(ctx context.Context) error {
 	}
 	defer db.Close()
 	has, err := db.Status(ctx)
-	if err != nil {
+	if err != nil && sql.IsPermanent(err) {
 		return fmt.Errorf("check that the database has no cluster: %w", err)
 	}
+	if err != nil {
+		return fault.New(fault.Unavailable, "check that the database has no cluster: %v", err)
+	}
 	if has.Cluster != (grid.ID{}) {
-		return fmt.Errorf("all nodes have empty data directories, but the database belongs to the "+
-			"cluster %v: mount the nodes' disks, restore a backup or the database's checkpoint, "+
-			"or use an empty database for a new game", has.Cluster)
+		return fmt.Errorf("the data directory is empty, but the database belongs to the cluster "+
+			"%v: mount the nodes' disks, join a running node, restore a backup or the database's "+
+			"checkpoint (--restore), or use an empty database for a new game", has.Cluster)
 	}
 	return nil
 }

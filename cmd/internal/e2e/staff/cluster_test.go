@@ -68,6 +68,7 @@ func TestDatabaseDown(t *testing.T) {
 		t.Skip("starts a database")
 	}
 	database, through := postgres.NewProxy(t, postgres.Start(t).Empty(t))
+	database.Up(t)
 	n := admintest.Start(t, func(c *config.Config) { c.Node.DatabaseURL = through })
 	database.Down()
 	defer database.Up(t)
