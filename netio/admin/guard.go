@@ -51,6 +51,11 @@ func NewGuard(o GuardOptions) *Guard {
 // Run stores delayed audit entries until ctx ends.
 func (g *Guard) Run(ctx context.Context) { g.recorder.Run(ctx) }
 
+// HasDelayed reports whether an audit entry that matches has yet to be stored.
+func (g *Guard) HasDelayed(matches func(*audit.Entry) bool) bool {
+	return g.recorder.Waits(matches)
+}
+
 // RecordSystem adds an audit entry for something that the cluster did by itself.
 func (g *Guard) RecordSystem(action, target, details string) {
 	e := route.NewEntry()

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/netio/admin/game/decision"
 )
 
 // The topics of reports. A report is data that only one node has, which the admin API collects from
@@ -30,6 +31,7 @@ const (
 	topicCopies    = "copies"    // which of the given periods it can read
 	topicGo        = "go"        // a message for the Go module
 	topicUnsettled = "unsettled" // a page of the unsettled matches
+	topicDecisions = "decisions" // whether a decision of staff waits in the audit backlog
 )
 
 // report answers a call of gather on any node. It must not block.
@@ -73,6 +75,8 @@ func (n *Node) report(topic string, request []byte) ([]byte, error) {
 		return json.Marshal(n.slotSizes())
 	case topicTouches:
 		return serveReport(request, n.touchesReport)
+	case topicDecisions:
+		return json.Marshal(n.guard.HasDelayed(decision.IsDecision))
 	case topicGaps:
 		return json.Marshal(n.gapsReport())
 	case topicCopies:

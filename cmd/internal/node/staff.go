@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"net/netip"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/cmd/internal/datadir"
 	"github.com/thronggrid/throng/cmd/internal/secret"
 	"github.com/thronggrid/throng/grid/core/staff"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/netio/admin/access"
 	"github.com/thronggrid/throng/shard/meta"
@@ -37,8 +39,31 @@ func (n *Node) openGuard() error {
 		Access: access.Options{URL: c.Origin(), OIDC: access.OIDCOptions{
 			Issuer: c.OIDCIssuer, ClientID: c.OIDCClientID, ClientSecret: clientSecret,
 			Scopes: c.OIDCScopes, RoleClaim: c.OIDCRoleClaim, Roles: c.OIDCRoles}}})
+	n.decisions.CheckBacklogs = n.checkAuditBacklogs
 	_, err := clientSecret()
 	return err
+}
+
+// decisionsReportLevel is the feature level from which all nodes answer topicDecisions.
+const decisionsReportLevel = 8
+
+// checkAuditBacklogs implements decision.Reader.CheckBacklogs. It cannot ask dead nodes.
+func (n *Node) checkAuditBacklogs(ctx context.Context) error {
+	reports, missing := gather[bool](ctx, n, topicDecisions, nil)
+	var nodes []uint32
+	if n.level() >= decisionsReportLevel {
+		nodes = missing
+	}
+	for node, waits := range reports {
+		if waits {
+			nodes = append(nodes, node)
+		}
+	}
+	if len(nodes) == 0 {
+		return nil
+	}
+	return fault.New(fault.Unavailable, "node %d may have decisions of staff that are not in the "+
+		"audit log yet, and the restore could undo them: retry in a few seconds", slices.Min(nodes))
 }
 
 // auditNodeFailures adds an audit entry when the cluster declares a node dead, and when that node

@@ -12,6 +12,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -125,6 +126,13 @@ func (r *Recorder) store(ctx context.Context, p pending) error {
 	err := audit.Store(ctx, env.Calls, p.Class, &p.Entry)
 	r.failing.Store(err != nil)
 	return err
+}
+
+// Waits reports whether the backlog has an entry that matches.
+func (r *Recorder) Waits(matches func(*audit.Entry) bool) bool {
+	r.backlog.mu.Lock()
+	defer r.backlog.mu.Unlock()
+	return slices.ContainsFunc(r.backlog.entries, func(p pending) bool { return matches(&p.Entry) })
 }
 
 // Run retries the backlog and records the number of omitted refusals, until ctx ends.

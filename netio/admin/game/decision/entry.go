@@ -71,8 +71,8 @@ func actionOf(e *audit.Entry) action {
 	return actions[e.Action]
 }
 
-// isDecision reports whether an entry's action may have changed objects or scores.
-func isDecision(e *audit.Entry) bool {
+// IsDecision reports whether an entry's action may have changed objects or scores.
+func IsDecision(e *audit.Entry) bool {
 	reach := actionOf(e).reach
 	if reach == 0 || e.Result == audit.Refused || strings.HasPrefix(e.Details, route.NoChange) {
 		return false

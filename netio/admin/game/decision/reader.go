@@ -13,7 +13,7 @@ import (
 const (
 	// settleTime is longer than any request, so an older entry has its final result.
 	settleTime = 2 * time.Minute
-	// keepTime frees the memory, and bounds the delay for an entry from a node's backlog.
+	// keepTime frees the memory, and bounds the delay for an entry from a node that was down.
 	keepTime = time.Minute
 )
 
@@ -21,6 +21,9 @@ const (
 // so a Reader keeps the older decisions for a while, and reads only the end of the log again. The
 // zero value is ready to use.
 type Reader struct {
+	// CheckBacklogs, if set, returns an error while a decision waits in any node's audit backlog.
+	CheckBacklogs func(context.Context) error
+
 	settled atomic.Pointer[period] // the period is never modified
 }
 
@@ -33,6 +36,12 @@ type period struct {
 
 // Read returns the decisions from a time on.
 func (r *Reader) Read(ctx context.Context, env *route.Env, since time.Time) (*Log, error) {
+	// This comes first, so that the period that is kept below has all its entries too.
+	if r.CheckBacklogs != nil {
+		if err := r.CheckBacklogs(ctx); err != nil {
+			return nil, err
+		}
+	}
 	l := &Log{calls: env.Calls, named: map[grid.ID][]*audit.Entry{}}
 	now := time.Now().UTC()
 	older := r.settled.Load()
@@ -56,7 +65,7 @@ func (r *Reader) Read(ctx context.Context, env *route.Env, since time.Time) (*Lo
 func readFrom(ctx context.Context, calls grid.Calls, from time.Time) (p *period, err error) {
 	p = &period{from: from}
 	p.completeFrom, err = audit.ChangesSince(ctx, calls, from, func(e *audit.Entry) {
-		if isDecision(e) {
+		if IsDecision(e) {
 			p.entries = append(p.entries, e)
 		}
 	})
