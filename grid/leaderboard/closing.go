@@ -34,7 +34,7 @@ func StripesClosed(ctx context.Context, calls grid.Calls, board string, at int64
 		return true, nil
 	}
 	isClosed := func(key string) (bool, error) {
-		body := appendConfirmCloseCommand(nil, confirmCloseCommand{key, at})
+		body := appendConfirmCloseCommand(nil, confirmCloseCommand{key, at, others.end})
 		reply, err := call.Reply[call.BoolReply](
 			calls.Repeat(ctx, grid.SlotOf(key), kindConfirmClose, body))
 		return reply.Yes, err
@@ -65,10 +65,16 @@ type stripeKeysQuery struct {
 // stripeKeys lists a board's stripes, except the root.
 //
 //codec:generate reply
-type stripeKeys struct{ keys []string }
+type stripeKeys struct {
+	keys []string
+	end  int64 // a tournament's Rules.End
+}
 
 func (b *Boards) listStripes(q stripeKeysQuery) (reply stripeKeys, _ error) {
 	x, found := b.get(q.board)
+	if found && x.rules != nil {
+		reply.end = x.rules.End
+	}
 	for i := 1; found && i < x.stripes; i++ {
 		s := x.stripe(i)
 		reply.keys = append(reply.keys, s.key())
@@ -80,6 +86,7 @@ func (b *Boards) listStripes(q stripeKeysQuery) (reply stripeKeys, _ error) {
 type confirmCloseCommand struct {
 	key string `codec:"boardName"`
 	at  int64  // when the callback was due, in Unix seconds
+	end int64  // the Rules.End of the root, or 0
 }
 
 // confirmClose reports whether the slot has reached a callback's time. The stripe need not
@@ -89,7 +96,11 @@ func (b *Boards) confirmClose(t *grid.Turn, c confirmCloseCommand) (call.BoolRep
 		return call.BoolReply{}, nil
 	}
 	if x, found := b.get(c.key); found {
-		b.rankEntrantsLast(x) // the root's hold, which also does this, may not have arrived yet
+		x = b.rankEntrantsLast(x) // the root's hold, which also does this, may not have arrived yet
+		hasEnded := c.end > 0 && c.end <= c.at
+		if hasEnded && x.part.of != 0 {
+			b.catchUpWithEnd(t, x, c.end)
+		}
 	}
 	return call.BoolReply{Yes: true}, nil
 }

@@ -70,17 +70,18 @@ func (stripeKeysQuery) Codec() pack.Codec[stripeKeysQuery] {
 
 // appendStripeKeys appends r to b as a msgpack array.
 func appendStripeKeys(b []byte, r stripeKeys) []byte {
-	b = pack.AppendArray(b, 1)
+	b = pack.AppendArray(b, 2)
 	b = pack.AppendArray(b, len(r.keys))
 	for i := range r.keys {
 		b = pack.AppendString(b, r.keys[i])
 	}
+	b = pack.AppendInt(b, r.end)
 	return b
 }
 
 // decodeStripeKeys decodes one stripeKeys, skipping any fields that a later version added.
 func decodeStripeKeys(in *pack.Cursor) (r stripeKeys, err error) {
-	more := in.Fields(1)
+	more := in.Fields(2)
 	count := in.Array()
 	var list []string
 	for range count {
@@ -89,6 +90,7 @@ func decodeStripeKeys(in *pack.Cursor) (r stripeKeys, err error) {
 		list = append(list, e)
 	}
 	r.keys = list
+	r.end = in.Int()
 	err = in.End(more)
 	return r, err
 }
@@ -106,19 +108,21 @@ func (stripeKeys) Codec() pack.Codec[stripeKeys] {
 
 // appendConfirmCloseCommand appends r to b as a msgpack array.
 func appendConfirmCloseCommand(b []byte, r confirmCloseCommand) []byte {
-	b = pack.AppendArray(b, 2)
+	b = pack.AppendArray(b, 3)
 	b = pack.AppendString(b, r.key)
 	b = pack.AppendInt(b, r.at)
+	b = pack.AppendInt(b, r.end)
 	return b
 }
 
 // decodeConfirmCloseCommand decodes one confirmCloseCommand, skipping any fields that a later version added.
 func decodeConfirmCloseCommand(in *pack.Cursor) (r confirmCloseCommand, err error) {
-	more := in.Fields(2)
+	more := in.Fields(3)
 	if r.key, err = readBoardName(in); err != nil {
 		return r, err
 	}
 	r.at = in.Int()
+	r.end = in.Int()
 	err = in.End(more)
 	return r, err
 }

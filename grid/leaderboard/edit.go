@@ -41,7 +41,26 @@ func prepareEdit(_ *grid.Caller, r EditRequest) (EditRequest, error) {
 	return r, err
 }
 
-func (b *Boards) editRules(t *grid.Turn, r EditRequest) (reply EditReply, _ error) {
+func (b *Boards) editRules(t *grid.Turn, r EditRequest) (EditReply, error) {
+	return b.editAt(t, t.Stamp, r)
+}
+
+// catchUpWithEnd gives a stripe the time at which its root has ended the tournament. A stripe
+// refuses an edit that arrives after the new end, because a later edit may have moved that again.
+func (b *Boards) catchUpWithEnd(t *grid.Turn, x *board, end int64) {
+	if x.rules == nil || x.rules.End == end {
+		return
+	}
+	last := end*second - 1
+	isSamePeriod := !x.rules.Ended(end-1) && x.endAfter(last) == x.now.end
+	if isSamePeriod { // a period that has closed cannot get another end
+		// Nor can one whose new end is taken by an import, and that must not block the callback.
+		_, _ = b.editAt(t, last, EditRequest{Board: x.name, End: end})
+	}
+}
+
+// editAt applies an edit as of a logical time in the board's current period.
+func (b *Boards) editAt(t *grid.Turn, stamp int64, r EditRequest) (reply EditReply, _ error) {
 	x, found := b.get(r.Board)
 	if !found {
 		return reply, noBoard(r.Board)
@@ -57,10 +76,10 @@ func (b *Boards) editRules(t *grid.Turn, r EditRequest) (reply EditReply, _ erro
 		if rules.End = r.End; x.schedule == "" && lastsToEnd {
 			rules.Duration = r.End - rules.Start
 		}
-		if err := x.checkNewEnd(&rules, t.Stamp/second); err != nil {
+		if err := x.checkNewEnd(&rules, stamp/second); err != nil {
 			return reply, err
 		}
-		if x.hasPeriod(&rules, t.Stamp) || b.shadow(x).hasPeriod(&rules, t.Stamp) {
+		if x.hasPeriod(&rules, stamp) || b.shadow(x).hasPeriod(&rules, stamp) {
 			return reply, fault.New(fault.FailedPrecondition,
 				"an imported period has the same end: choose another time")
 		}
@@ -85,10 +104,10 @@ func (b *Boards) editRules(t *grid.Turn, r EditRequest) (reply EditReply, _ erro
 		if !found {
 			continue
 		}
-		if moved && x.ended(t.Stamp) { // the round's timer has yet to fire
+		if moved && x.ended(stamp) { // the round's timer has yet to fire
 			x = b.reset(t, x)
 		}
-		if moved && x.window.due() <= t.Stamp {
+		if moved && x.window.due() <= stamp {
 			x = b.closeRound(t, x)
 		}
 		due := x.due()
@@ -96,12 +115,12 @@ func (b *Boards) editRules(t *grid.Turn, r EditRequest) (reply EditReply, _ erro
 		b.texts -= x.texts()
 		x.rules = &rules
 		if b.texts += x.texts(); moved {
-			end := x.endAfter(t.Stamp)
+			end := x.endAfter(stamp)
 			if x.entrants.End == x.now.end {
 				x.entrants.End = end
 			}
 			x.held = x.held.moved(x.now.end, end)
-			x.now.end, x.window = end, x.windowAt(t.Stamp)
+			x.now.end, x.window = end, x.windowAt(stamp)
 		}
 		b.setTimer(x, due)
 	}

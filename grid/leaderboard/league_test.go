@@ -9,6 +9,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/gridtest"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/script/job"
 )
 
 // lastRelease is the feature level of a cluster whose upgrade is not finalised.
@@ -86,6 +87,49 @@ func TestHoldFollowsAMovedEnd(t *testing.T) {
 	s.expect(noon+60, "p1 5/0")
 	s.succeed(0)
 	s.expect(noon + 60)
+}
+
+// The stripes are down from before an edit until after the new end. The edit arrives before or after the callback.
+func TestStripesTakeALateEnd(t *testing.T) {
+	const end = noon + 120
+	for _, editFirst := range []bool{true, false} {
+		s := &league{slots: newSlots(), TB: t, stamp: noon * second}
+		s.level = closingLevel
+		s.send(server, KindCreate,
+			&CreateRequest{Board: "b", Stripes: 4, Tournament: &Rules{Duration: 3600, End: noon + 3600}})
+		for n := range players {
+			by := grid.Caller{User: person(n), Username: "p"}
+			s.send(by, KindSubmitAttempt, &WriteRequest{Board: "b", Score: int64(n + 1)})
+		}
+		if _, err := s.write(&server, KindEdit, s.stamp+1, &EditRequest{Board: "b", End: end}); err != nil {
+			t.Fatal(err)
+		}
+		edits := s.messages
+		s.messages = nil
+		deliver := func() {
+			for _, m := range edits {
+				_, _ = s.at(m.to).Apply(s.turn(m.to, s.stamp), m.kind, m.body, nil) // the outbox ignores a refusal
+			}
+		}
+		s.pass(200)
+		if editFirst {
+			deliver()
+		}
+		if !s.mayStart(job.Job{Subject: "b", At: end}) {
+			t.Fatal("the callback waits")
+		}
+		seen := len(s.page(end))
+		if !editFirst {
+			deliver()
+		}
+		s.pass(4000)
+		if later := len(s.page(end)); seen != players || later != players {
+			t.Errorf("of %d records, the callback sees %d, and %d remain", players, seen, later)
+		}
+		for _, b := range s.boards {
+			restored(t, b)
+		}
+	}
 }
 
 func TestEntrantsOfAnOlderRoundRankLast(t *testing.T) {
