@@ -19,7 +19,6 @@ const rules = {
 		after: (m, p, s) => m.after(s, "ring", s),
 		typo: (m) => m.after(1, "rnig"),
 		async: async () => { await 1; throw new Error("late") },
-		whisper: (m, p, id) => m.send("secret", 1, m.players.get(id)),
 		lock: (m) => m.lock(),
 		cancel: (m) => m.cancel("ring"),
 		kick: (m, p, id) => m.kick(id),
@@ -55,8 +54,6 @@ func TestDefinedMatch(t *testing.T) {
 			say("after", 1); say("cancel"); t.tick(m, 40); t.equal(log().length, 3)`,
 		"errors go to the sender": `t.join(m, b); t.throws(() => say("typo"))
 			t.ok(/rnig/.test(t.messages(m, a)[0].error)); t.ok(/late/.test(t.throws(() => say("async")).message))
-			t.equal(t.messages(m, b), [])`,
-		"a missing recipient is an error": `t.join(m, b); t.throws(() => say("whisper", "gone"))
 			t.equal(t.messages(m, b), [])`,
 		"a rejected player goes elsewhere": `const options = {pass: "wrong"}
 			t.equal(t.throws(() => t.play("game", b, {options})).message, "Wrong password.")

@@ -12,7 +12,7 @@ func TestAMissingRecipientIsNotEveryone(t *testing.T) {
 		match_init = function() return {teams = {}}, 1, "" end,
 		match_join_attempt = keep, match_join = keep, match_leave = keep, match_signal = keep, match_terminate = keep,
 		match_loop = function(_, dispatcher, _, state)
-			assert(not pcall(dispatcher.send_message, "missing list", 1, state.teams.red))
+			dispatcher.send_message("missing list", 1, state.teams.red)
 			dispatcher.send_message("missing element", 1, {state.teams.red})
 			dispatcher.broadcast_message(1, "missing element", {state.teams.red})
 			dispatcher.send_message("absent", 1)

@@ -43,6 +43,7 @@ type definedMatch struct {
 	call      Call // from the match handler's running callback
 	functions gameFunctions
 	inputs    Table
+	warned    bool // of a missing recipient
 }
 
 // gameFunctions are the script's side of defined.Game.
@@ -143,7 +144,8 @@ func matchCode(c Call) { c.ReturnString(c.defined().host.Code()) }
 // script passes false for a recipient that is undefined.
 func sendDefined(c Call) {
 	if c.Arg(3).Kind == KindBool {
-		c.refuseMissingRecipient()
+		c.defined().warnOfMissingRecipient(c)
+		return
 	}
 	var to []grid.SessionID
 	if c.has(3) {
@@ -156,6 +158,15 @@ func sendDefined(c Call) {
 		}
 	}
 	c.sendValue(c.CheckKind(1, KindString).Text(), c.Arg(2), to)
+}
+
+func (m *definedMatch) warnOfMissingRecipient(c Call) {
+	if !m.warned {
+		m.warned = true
+		c.Log.Warn("a match's message was not sent, because its recipient is missing; "+
+			"to reach everyone, leave the argument out", "name", c.Arg(1).Text(),
+			"match", match.Name(c.match.id))
+	}
 }
 
 // answerDefined implements answer(call, name, value).

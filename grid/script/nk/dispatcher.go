@@ -128,19 +128,14 @@ func (c Call) readBroadcast() broadcast {
 	return broadcast{e, to}
 }
 
-// messageRecipients is like presenceSessions, but refuses an explicit undefined, null or nil,
-// because that is the result of a failed lookup. Broadcasts cannot do the same, since games for
-// Nakama pass those values for everyone.
+// messageRecipients is like presenceSessions, but an explicit undefined, null or nil selects
+// nobody, because that is the result of a failed lookup. Broadcasts cannot do the same, since games
+// for Nakama pass those values for everyone.
 func (c Call) messageRecipients(n int) []grid.SessionID {
 	if c.ArgCount() >= n && !c.has(n) {
-		c.refuseMissingRecipient()
+		return []grid.SessionID{}
 	}
 	return c.presenceSessions(n)
-}
-
-func (c Call) refuseMissingRecipient() {
-	c.RaiseError("the recipient of the message %q is missing: check that the player is still "+
-		"there, or leave the argument out to reach everyone", c.Arg(1).Text())
 }
 
 // presenceSessions returns the sessions in a list or map of presences. The result is nil only if

@@ -1068,7 +1068,7 @@ declare namespace nkruntime {
     matchLock(locked?: boolean): void;
     /** Throng only: sends a named message to all players. */
     sendMessage(name: string, data?: unknown): void;
-    /** Throng only: sends a named message to the listed players. It throws for null. */
+    /** Throng only: sends a named message to the listed players. Null reaches nobody. */
     sendMessage(name: string, data: unknown, to: Presence[] | null): void;
     /** Throng only: parses a player's named message. It throws if the message is not one. */
     readMessage(message: MatchMessage): {name: string; data: any};

@@ -50,7 +50,7 @@ declare module "throng" {
     /** How long the match has run. It does not count the time that a failover takes. */
     readonly seconds: number;
     readonly nk: nkruntime.Nakama;
-    /** Sends a named message. It goes to all players only if `to` is left out, and throws if `to` is undefined. */
+    /** Sends a named message. It goes to all players only if `to` is left out, and to nobody if `to` is undefined. */
     send<Name extends keyof Events & string>(name: Name, data: Events[Name] | undefined, to?: Recipients): void;
     /** Sends a named message that needs no data. */
     send<Name extends keyof Events & string>(

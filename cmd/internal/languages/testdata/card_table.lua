@@ -32,7 +32,7 @@ return throng.serve(throng.define_match({
   back = function(match, player) note(match, "back %s %s", player.name, tostring(player.away)) end,
   messages = {
     say = function(match, _, text) match:send("said", text) end,
-    whisper = function(match, _, to) match:send("secret", "psst", named(match, to) or {}) end,
+    whisper = function(match, _, to) match:send("secret", "psst", named(match, to)) end,
     whisperToNone = function(match) match:send("secret", "psst", {}) end,
     after = function(match, _, seconds) match:after(seconds, "ring", {set = seconds}) end,
     again = function(match) match:after(0, "again") end,

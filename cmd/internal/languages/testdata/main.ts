@@ -25,7 +25,7 @@ const table = defineMatch({
   back: (match, player) => note(match, `back ${player.name} ${player.away}`),
   messages: {
     say: (match, player, text) => match.send("said", text),
-    whisper: (match, player, to) => match.send("secret", "psst", named(match, to) ?? []),
+    whisper: (match, player, to) => match.send("secret", "psst", named(match, to)),
     whisperToNone: (match) => match.send("secret", "psst", []),
     after: (match, player, seconds) => match.after(seconds, "ring", { set: seconds }),
     again: (match) => match.after(0, "again"),
