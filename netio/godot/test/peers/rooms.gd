@@ -74,6 +74,7 @@ func _initialize() -> void:
 	Engine.max_fps = 60
 	await process_frame
 	var tests: Dictionary[Callable, ThrongHostOptions] = {
+		_cut_player_sends_no_hello: _options(false, LONG_WAIT),
 		_errors_and_listing: _options(false, LONG_WAIT),
 		_second_match_has_the_same_code: _options(false, LONG_WAIT),
 		_room_ends_after_the_wait: _options(false, SHORT_WAIT),
@@ -224,6 +225,21 @@ func _expect_end(player: Player, reason: String) -> void:
 	await _expect(func() -> bool: return "ended" in player.signals, "no server_disconnected")
 	_check(player.room.error.reason == reason, "the reason is " + player.room.error.reason)
 	player.present.clear()
+
+
+# The other tests rely on this. A hello would bring the player back for a moment.
+func _cut_player_sends_no_hello() -> void:
+	var connection := _b.client._session.connection
+	var last := connection.link
+	await _cut(_b)
+	var has_dialled := false
+	for _i in 60:
+		_b.client.wake()
+		await process_frame
+		has_dialled = has_dialled or connection.link not in [null, last]
+	_check(not has_dialled, "it has reached the server")
+	_restore(_b)
+	await _play([_a, _b, _c])
 
 
 func _errors_and_listing() -> void:

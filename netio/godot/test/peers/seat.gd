@@ -35,13 +35,20 @@ func _run_frame() -> void:
 	_cut_if_offline(frame)
 	if runs:
 		api.poll()
-		# The poll may have sent a hello, whose welcome could arrive later in this frame.
+		# The poll ticks the client too, so a new connection gets no more than one tick between cuts.
 		_cut_if_offline(frame)
 
 
 func _cut_if_offline(frame: int) -> void:
-	if client and frame < offline_until and client._session.connection.link:
-		client._session.connection.link.end(ThrongError._unavailable("the test has cut it"))
+	if not client or frame >= offline_until:
+		return
+	var connection := client._session.connection
+	var error := ThrongError._unavailable("the test has cut it")
+	if connection.link:
+		connection.link.end(error)
+	# An attempt becomes the link and sends its hello in one deferred call. On a busy machine, the
+	# welcome would then arrive before the next cut, and the player's waiting requests would leave.
+	connection.dialer.finish(error)
 
 
 @rpc("any_peer", "reliable")
