@@ -532,6 +532,9 @@ func appendJoinReply(b []byte, r JoinReply) []byte {
 	if r.Calls {
 		n = 6
 	}
+	if len(r.Code) > 0 {
+		n = 7
+	}
 	b = pack.AppendArray(b, n)
 	b = grid.AppendStream(b, r.Key)
 	b = pack.AppendString(b, r.Label)
@@ -547,6 +550,9 @@ func appendJoinReply(b []byte, r JoinReply) []byte {
 	}
 	if n > 5 {
 		b = pack.AppendBool(b, r.Calls)
+	}
+	if n > 6 {
+		b = pack.AppendString(b, r.Code)
 	}
 	return b
 }
@@ -577,6 +583,10 @@ func decodeJoinReply(in *pack.Cursor) (r JoinReply, err error) {
 			if more >= 1 {
 				more -= 1
 				r.Calls = in.Bool()
+				if more >= 1 {
+					more -= 1
+					r.Code = string(in.String())
+				}
 			}
 		}
 	}

@@ -134,7 +134,9 @@ func (j *joins) attempt(who *Applicant) ([]byte, error) {
 	if who.paced || !hasJoined {
 		l.sharing.syncViewer(who.Session)
 	}
-	answer := j.reply(who, l.rules.Answers)
+	reply := j.reply(who)
+	reply.Calls = l.rules.Answers
+	answer := appendJoinReply(nil, reply)
 	// Throng's SDKs wait for a match's shared state, and so notice a failed join. Without shared
 	// state, the gateway has to wait for them.
 	isNewSDKSession := who.paced && !hasJoined
@@ -146,12 +148,12 @@ func (j *joins) attempt(who *Applicant) ([]byte, error) {
 }
 
 // reply returns the JoinReply for a player or a spectator.
-func (j *joins) reply(who *Applicant, answersCalls bool) []byte {
+func (j *joins) reply(who *Applicant) JoinReply {
 	l := j.l
 	shares := l.sharing.isOn()
-	return appendJoinReply(nil, JoinReply{Key: string(l.key), Label: l.record.Label,
+	return JoinReply{Key: string(l.key), Label: l.record.Label,
 		Players: playersOf(l.roster.Members((*roster.Member).IsSeated)),
-		Shares:  shares, Paced: shares && who.paced, Calls: answersCalls})
+		Shares:  shares, Paced: shares && who.paced}
 }
 
 // isAccepted reports whether the handler has accepted an applicant. An early acceptance counts only

@@ -113,6 +113,8 @@ type JoinReply struct {
 	Shares  bool     `codec:"omitempty"` // the match shares state, with the op codes -2 and -3
 	Paced   bool     `codec:"omitempty"` // the client must report its progress
 	Calls   bool     `codec:"omitempty"` // the match answers calls, with the op code -6
+	// for a spectator: the match's code, in upper case, without spaces or hyphens
+	Code string `codec:"omitempty"`
 }
 
 // SignalRequest passes a string to a match's handler.

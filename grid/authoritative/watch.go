@@ -126,7 +126,9 @@ func (j *joins) watch(who *Applicant, code string) ([]byte, error) {
 	l.roster.Expect(who.member(roster.Spectator, roster.Accepted), l.clock.running)
 	j.stopWaitingFor(who.Session)
 	l.sharing.syncViewer(who.Session)
-	return j.reply(who, false), nil
+	reply := j.reply(who)
+	reply.Code = lobby.Code(l.record.lobby) // no secret to a spectator, who has just given it
+	return appendJoinReply(nil, reply), nil
 }
 
 func (j *joins) hasRoomToWatch(user grid.ID) bool {

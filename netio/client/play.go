@@ -53,7 +53,7 @@ func (c *Client) ReserveSeats(
 	return do(ctx, c, &authoritative.Play, &r)
 }
 
-// Code returns the code with which others join, in upper case, if the match was found by one.
+// Code returns the code with which others join, in upper case, if Play or Watch has used one.
 func (m *Match) Code() string { return m.code }
 
 func (c *Client) play(

@@ -48,6 +48,7 @@ func (s *Stream) onJoinReply(k *call) {
 	if err != nil {
 		return
 	}
+	s.watchedCode = r.Code
 	s.startCalls(&r)
 	if !r.Shares {
 		return

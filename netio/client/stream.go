@@ -45,6 +45,8 @@ type Stream struct {
 	calls   *matchCalls // nil except for matches that answer calls
 	turn    uint64      // last turn queued, for turn-based matches
 
+	watchedCode string // of a spectator's match, from the server's reply
+
 	unlogged bool          // the stream is followed with presence.follow; see FollowAll
 	answered chan struct{} // closed when the latest presence.follow has its reply
 }

@@ -48,7 +48,9 @@ func (c *Client) Watch(ctx context.Context, target WatchTarget) (*Match, error) 
 	if _, err := c.track(ctx, s); err != nil {
 		return nil, err
 	}
-	return &Match{Stream: s, id: found.ID, code: found.Code}, nil
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return &Match{Stream: s, id: found.ID, code: s.watchedCode}, nil
 }
 
 // IsSpectator reports whether the match comes from Client.Watch. If so, sending, Call and SetStatus

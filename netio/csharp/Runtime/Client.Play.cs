@@ -63,9 +63,7 @@ namespace Throng
             Loop.Run(async () =>
             {
                 var found = await Match.FindCodeAsync(name, code, cancel);
-                var match = await WatchAsync(found.Id, found.Code, cancel);
-                match.Code = found.Code ?? "";
-                return match;
+                return await WatchAsync(found.Id, found.Code, cancel);
             });
 
         internal enum Creation { IfNeeded, Never, NewCode }

@@ -70,6 +70,7 @@ namespace Throng
         private void Accepted(AuthoritativeJoinReply reply)
         {
             Label = reply.Label;
+            if (IsSpectator) Code = reply.Code;
             _shares = reply.Shares;
             _paced = reply.Paced;
             _trustUntil = _askAt = 0;

@@ -93,7 +93,7 @@ namespace Throng
         /// <summary>An authoritative match's label when this player joined.</summary>
         public string Label { get; private set; } = "";
 
-        /// <summary>The code with which others join, in upper case, if the match was found by a code.</summary>
+        /// <summary>The code with which others join, in upper case, if the match was played or watched with one.</summary>
         public string Code { get; internal set; } = "";
 
         /// <summary>

@@ -397,6 +397,8 @@ namespace Throng
         public bool Paced { get; internal set; } = false;
 /// <summary>The match answers calls, with the op code -6.</summary>
         public bool Calls { get; internal set; } = false;
+/// <summary>For a spectator: the match's code, in upper case, without spaces or hyphens.</summary>
+        public string Code { get; internal set; } = "";
 
         internal static AuthoritativeJoinReply Decode(Reader r)
         {
@@ -408,7 +410,8 @@ namespace Throng
             if (n > 3) v.Shares = r.Bool();
             if (n > 4) v.Paced = r.Bool();
             if (n > 5) v.Calls = r.Bool();
-            r.Skip(n - 6);
+            if (n > 6) v.Code = r.String();
+            r.Skip(n - 7);
             return v;
         }
     }

@@ -183,7 +183,7 @@ export class Match<S = object, M extends MessageTypes = AnyMessages, E = AnyEven
 > {
   /** An authoritative match's label when this player joined. */
   label = "";
-  /** The code with which others join, in upper case. It is empty unless the match was found by a code. */
+  /** The code with which others join, in upper case. It is empty unless `play` or `watch` has used a code. */
   code = "";
   /** @internal */
   readonly realTime = true;
@@ -339,6 +339,7 @@ export class Match<S = object, M extends MessageTypes = AnyMessages, E = AnyEven
       ? match.watch({ id: this.id, code: this.watching.code, paced: true }, this.own)
       : match.join({ id: this.id, metadata, paced: true, movable: this.movable }, this.own));
     this.label = reply.label;
+    if (this.watching) this.code = reply.code;
     this.shares = reply.shares;
     this.replica.paced = reply.paced;
     this.replica.renew(now());

@@ -51,14 +51,13 @@ export async function watch(
   checkNames(target, "id module code");
   const found = target.module
     ? await session.api.match.findCode({ module: target.module, code: target.code }, options)
-    : { id: parseId(target.id!), code: "" };
+    : { id: parseId(target.id!), code: target.code };
   if (matchType(found.id) !== "authoritative") throw invalid("only an authoritative match has spectators");
   // After the server's refusal, the client would leave the match, and so give up the seat from before a reload.
   if (session.departures.unclaimed.get(`match:${found.id}`)?.present) {
     throw new ThrongError("FAILED_PRECONDITION", "the player has a seat in this match", { reason: "match.has_seat" });
   }
   const match = new Match(session, `match:${found.id}`, { ...options, hidden: true });
-  match.code = found.code;
-  match.watching = { code: found.code || target.code };
+  match.watching = { code: found.code };
   return match.open();
 }

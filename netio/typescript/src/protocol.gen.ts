@@ -494,6 +494,8 @@ export interface AuthoritativeJoinReply {
   paced: boolean;
   /** The match answers calls, with the op code -6. */
   calls: boolean;
+  /** For a spectator: the match's code, in upper case, without spaces or hyphens. */
+  code: string;
 }
 
 function readAuthoritativeJoinReply(r: Reader): AuthoritativeJoinReply {
@@ -505,8 +507,9 @@ function readAuthoritativeJoinReply(r: Reader): AuthoritativeJoinReply {
     shares: n <= 3 ? false : r.bool(),
     paced: n <= 4 ? false : r.bool(),
     calls: n <= 5 ? false : r.bool(),
+    code: n <= 6 ? "" : r.string(),
   };
-  r.skip(n - 6);
+  r.skip(n - 7);
   return value;
 }
 

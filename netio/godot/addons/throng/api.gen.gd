@@ -263,6 +263,8 @@ class AuthoritativeJoinReply:
 	var paced: bool = false
 ## The match answers calls, with the op code -6.
 	var calls: bool = false
+## For a spectator: the match's code, in upper case, without spaces or hyphens.
+	var code: String = ""
 
 	func _read(r: Reader) -> AuthoritativeJoinReply:
 		var n := r.array(3)
@@ -277,7 +279,9 @@ class AuthoritativeJoinReply:
 			paced = r.boolean()
 		if n > 5:
 			calls = r.boolean()
-		r.skip(n - 6)
+		if n > 6:
+			code = r.string()
+		r.skip(n - 7)
 		return self
 
 

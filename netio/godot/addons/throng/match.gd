@@ -35,7 +35,7 @@ const _FIRST_FRAME_WITHIN := 30_000.0
 
 ## An authoritative match's label when this player joined, or the label of a room joined by its code.
 var label := ""
-## The code with which others join, in upper case, if the match was found by a code.
+## The code with which others join, in upper case, if the match was joined or watched with one.
 var code := ""
 ## The parts that the match shares with this player. They are read-only, and a tick replaces the
 ## branches that it changes. All numbers are floats.
@@ -211,6 +211,8 @@ func _enter() -> ThrongError:
 	_joining = false
 	if not reply.error:
 		label = reply.label
+		if _spectating:
+			code = reply.code
 		_shares = reply.shares
 		_replica.paced = reply.paced
 		_calls.joined(_session.connection.requests, reply)

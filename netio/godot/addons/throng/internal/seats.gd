@@ -122,7 +122,7 @@ static func watch(
 		if found.error:
 			return failure(found.error)
 		id = found.id
-		game.code = found.code
+		code = found.code
 	if not Ids.is_authoritative(id):
 		return failure(ThrongError._invalid("only an authoritative match has spectators"))
 	# After the server's refusal, the client would leave, and lose its seat from before a restart.
@@ -133,7 +133,7 @@ static func watch(
 		)
 	game._spectating = true
 	game._hidden = true
-	game._watch_code = game.code if game.code else code
+	game._watch_code = code
 	return await open(game, session, id, cancel)
 
 
