@@ -68,6 +68,9 @@ func (s *startup) registerMatch(c nk.Call) {
 	object := handler.Native.(*goja.Object)
 	options, err := readMatchOptions(handler)
 	err = cmp.Or(checkSpellings(object), err)
+	if err != nil && options.defined {
+		c.RaiseError("the definition of the match %q: %v", name, err)
+	}
 	if err != nil {
 		c.ArgError(2, err.Error())
 	}
@@ -95,6 +98,7 @@ const (
 	maxPlayersField = "matchMaxPlayers" // released handlers may have their own maxPlayers
 	offeredField    = "matchOffered"
 	definedField    = "throngDefined" // the game's definition; only defineMatch sets it
+	mistakeField    = "throngMistake" // set instead, if the definition is invalid
 	endedField      = "throngEnded"
 	ownLoopField    = "throngLoop"
 )
@@ -103,8 +107,11 @@ var definitionNames = nk.DefinitionNames{EmptySeconds: "emptySeconds", MatchBy: 
 	MaxSpectators: "maxSpectators", OnDeploy: "onDeploy"}
 
 func readMatchOptions(handler nk.Value) (o matchOptions, _ error) {
-	var errs [5]error
 	field := handler.Table.Field
+	if mistake := field(mistakeField); mistake.Kind == nk.KindString {
+		return matchOptions{defined: true}, errors.New(mistake.Text())
+	}
+	var errs [5]error
 	o.checkpoint, errs[0] = script.CheckpointInterval(checkpointField, field(checkpointField))
 	o.decimals, errs[1] = script.ShareDecimals(decimalsField, field(decimalsField))
 	o.shareRate, errs[2] = script.ShareRate(shareRateField, field(shareRateField))

@@ -130,6 +130,26 @@ func TestCallsInATest(t *testing.T) {
 	}
 }
 
+func TestBadDefinitionIsNamed(t *testing.T) {
+	// defineMatch finds the first two mistakes, and the server the others.
+	for definition, field := range map[string]string{
+		`undefined`:                       "state",
+		`{state() {}, tickRate: 100}`:     "tickRate",
+		`{state() {}, matchBy: "mode"}`:   "matchBy",
+		`{state() {}, shareDecimals: -1}`: "shareDecimals",
+	} {
+		for _, register := range []string{`serve({good, duel: bad})`, `(c, l, n, i) => i.registerMatch("duel", bad)`} {
+			module := `import {defineMatch, serve} from "throng"
+				const good = defineMatch({state() {}}), bad = defineMatch(` + definition + `)
+				export const InitModule = ` + register
+			_, err := try(t, module, ``)
+			if text := fmt.Sprint(err); !strings.Contains(text, `"duel"`) || !strings.Contains(text, field) {
+				t.Errorf("%s in %s: %v", definition, register, err)
+			}
+		}
+	}
+}
+
 func TestMistakesInADefinition(t *testing.T) {
 	for definition, want := range map[string]string{
 		`{}`:                                                   "state must be a function",

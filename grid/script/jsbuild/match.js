@@ -177,32 +177,39 @@ function share(definition, match, out) {
   });
 }
 
-function check(definition) {
-  const fail = (problem) => {
-    throw new TypeError(`defineMatch: ${problem}`);
-  };
-  if (typeof definition?.state !== "function") fail("state must be a function that returns the first state");
+// Returns the first mistake in a definition, or undefined.
+function findMistake(definition) {
+  if (typeof definition?.state !== "function") return "state must be a function that returns the first state";
   const { tickRate = TICK_RATE } = definition;
   if (!Number.isInteger(tickRate) || tickRate < 1 || tickRate > 60)
-    fail("tickRate must be a whole number from 1 to 60");
+    return "tickRate must be a whole number from 1 to 60";
   const { maxPlayers = 1 } = definition;
-  if (!Number.isInteger(maxPlayers) || maxPlayers < 1) fail("maxPlayers must be a whole number, at least 1");
-  if (!["undefined", "boolean"].includes(typeof definition.durable)) fail("durable must be true or false");
+  if (!Number.isInteger(maxPlayers) || maxPlayers < 1) return "maxPlayers must be a whole number, at least 1";
+  if (!["undefined", "boolean"].includes(typeof definition.durable)) return "durable must be true or false";
   if (definition.durable && definition.checkpointSeconds !== undefined)
-    fail("a durable match is saved after each change, so leave out checkpointSeconds");
+    return "a durable match is saved after each change, so leave out checkpointSeconds";
   const known = [...FUNCTIONS, ...TABLES, ...OPTIONS];
   for (const [key, value] of Object.entries(definition)) {
-    if (!known.includes(key)) fail(`there is no ${key}; use ${known.join(", ")}`);
-    if (FUNCTIONS.includes(key) && typeof value !== "function") fail(`${key} must be a function`);
+    if (!known.includes(key)) return `there is no ${key}; use ${known.join(", ")}`;
+    if (FUNCTIONS.includes(key) && typeof value !== "function") return `${key} must be a function`;
     if (!TABLES.includes(key)) continue;
-    if (typeof value !== "object" || value === null) fail(`${key} must be an object of functions`);
+    if (typeof value !== "object" || value === null) return `${key} must be an object of functions`;
     for (const name of Object.keys(value))
-      if (typeof value[name] !== "function") fail(`${key}.${name} must be a function`);
+      if (typeof value[name] !== "function") return `${key}.${name} must be a function`;
   }
 }
 
+// A match gets its name only in registerMatch, so that reports the mistake.
+const refusedHandler = (mistake) => ({
+  throngMistake: mistake,
+  matchInit() {
+    throw new TypeError(`defineMatch: ${mistake}`);
+  },
+});
+
 export function defineMatch(given) {
-  check(given);
+  const mistake = findMistake(given);
+  if (mistake !== undefined) return refusedHandler(mistake);
   const rate = given.tickRate ?? TICK_RATE;
   const attach = (ctx, itsDispatcher, state) => {
     if (rules !== undefined) return;
