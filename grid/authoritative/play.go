@@ -193,51 +193,59 @@ func (g gateway) newSeeker(ctx context.Context, c *grid.Caller, r *PlayRequest) 
 			Size: seats, Node: g.Matches.PlayersNode(ctx)},
 		create: CreateRequest{Module: r.Module, Params: cmp.Or(r.Params, "{}")}}
 	s.chooseApplicant(ctx, c, r)
-	return s, cmp.Or(s.chooseCreation(r), s.chooseLobby(r, offer.By))
+	s.chooseLobby(r, offer.By)
+	return s, s.chooseCreation(r)
 }
 
 // chooseLobby selects a public lobby by the request's params. A code selects a match by itself, so
-// the params are then needed only to create one.
-func (s *seeker) chooseLobby(r *PlayRequest, by []string) error {
+// the params are then needed only to create one. A player who has a seat from before a deploy may
+// not know the options that select matches now, and needs none of them either.
+func (s *seeker) chooseLobby(r *PlayRequest, by []string) {
 	if s.move != nil {
 		s.request.Lobby = s.move.lobby
-		return nil
+		return
 	}
-	values, err := selection(s.create.Params, by)
-	if r.Code != "" || r.NewCode {
-		s.cannotCreate = err
-		return nil
+	options, err := selection(s.create.Params, by)
+	s.cannotCreate = err
+	if r.Code == "" && !r.NewCode {
+		s.request.Lobby = lobby.PublicKey(r.Module, options)
 	}
-	s.request.Lobby = lobby.PublicKey(r.Module, values)
-	return err
 }
 
-// selection returns the values of the params by which a handler's matches differ.
-func selection(params string, by []string) (values []string, _ error) {
+// selection returns the params by which a handler's matches differ, and an error for the first one
+// that is missing or invalid. The value of such a param is empty.
+func selection(params string, by []string) (options map[string]string, first error) {
 	if len(by) == 0 {
 		return nil, nil
 	}
 	var all map[string]any
 	if err := json.Unmarshal([]byte(params), &all); err != nil {
-		return nil, fault.New(fault.InvalidArgument, "decode the options: %v", err)
+		first = fault.New(fault.InvalidArgument, "decode the options: %v", err)
 	}
+	options = make(map[string]string, len(by))
 	for _, name := range by {
-		var value string
-		switch v := all[name].(type) {
-		case string, float64, bool: // server code may give a number where a client gives its text
-			value = fmt.Sprint(v)
-		}
-		if value == "" {
-			return nil, fault.New(fault.InvalidArgument,
-				"the option %q selects the match, so give it as a string that is not empty", name)
-		}
-		what := fmt.Sprintf("the option %q", name)
-		if err := checkSize(what, len(value), MatchByValueBytesMax); err != nil {
-			return nil, err
-		}
-		values = append(values, value)
+		value, err := selectingValue(name, all[name])
+		options[name] = value
+		first = cmp.Or(first, err)
 	}
-	return values, nil
+	return options, first
+}
+
+func selectingValue(name string, given any) (string, error) {
+	var value string
+	switch given.(type) {
+	case string, float64, bool: // server code may give a number where a client gives its text
+		value = fmt.Sprint(given)
+	}
+	if value == "" {
+		return "", fault.New(fault.InvalidArgument,
+			"the option %q selects the match, so give it as a string that is not empty", name)
+	}
+	what := fmt.Sprintf("the option %q", name)
+	if err := checkSize(what, len(value), MatchByValueBytesMax); err != nil {
+		return "", err
+	}
+	return value, nil
 }
 
 // keyOfCode returns the key of the lobby that has a code, or will have it.
@@ -339,7 +347,8 @@ func (s *seeker) find(ctx context.Context) (grid.ID, error) {
 		}
 		ended := errors.Is(err, errEnded)
 		refused := errors.Is(err, lobby.ErrFull) || errors.Is(err, friend.ErrApart)
-		releaseErr := lobby.Release(ctx, s.Calls, lobby.Refusal{Lobby: s.request.Lobby,
+		releaseErr := lobby.Release(ctx, s.Calls, lobby.Refusal{
+			Lobby: cmp.Or(a.Lobby, s.request.Lobby),
 			Match: a.Match, Users: s.request.Users, Ended: ended})
 		if releaseErr != nil {
 			return grid.ID{}, releaseErr

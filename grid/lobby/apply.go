@@ -31,12 +31,16 @@ func (s *Lobbies) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 }
 
 func (s *Lobbies) hasOpen(r Request) (call.BoolReply, error) {
-	e, err := s.choose(&r)
+	e, err := s.choose(&r, s.matchOf)
 	return call.BoolReply{Yes: e != nil && len(e.others(r.Users)) > 0}, err
 }
 
 func (s *Lobbies) assign(t *grid.Turn, r Request) (Assignment, error) {
-	e, err := s.choose(&r)
+	matchOf := s.matchOf
+	if t.FeatureLevel >= familyLevel {
+		matchOf = s.matchInFamily
+	}
+	e, err := s.choose(&r, matchOf)
 	switch {
 	case err != nil:
 		return Assignment{}, err
@@ -60,12 +64,19 @@ func (s *Lobbies) assign(t *grid.Turn, r Request) (Assignment, error) {
 	}
 	e.expires = max(e.expires, until)
 	s.put(e)
-	return Assignment{e.id, e.started, e.others(r.Users)}, nil
+	a := Assignment{Match: e.id, Started: e.started, Others: e.others(r.Users)}
+	if e.lobby != r.Lobby {
+		a.Lobby = e.lobby
+	}
+	return a, nil
 }
 
+// seatFinder returns a match in which a user has a seat, or nil.
+type seatFinder func(r *Request, user grid.ID) *entry
+
 // choose returns the match that a request must use, or nil if it needs a new one.
-func (s *Lobbies) choose(r *Request) (*entry, error) {
-	own, err := s.seatedIn(r)
+func (s *Lobbies) choose(r *Request, matchOf seatFinder) (*entry, error) {
+	own, err := seatedIn(r, matchOf)
 	switch {
 	case own != nil && !own.fits(r.Users) && !HasCode(r.Lobby):
 		return nil, ErrApart
@@ -101,9 +112,9 @@ func (s *Lobbies) fullestOpen(r *Request) (fullest *entry) {
 }
 
 // seatedIn returns the match in which some of the users have seats, or nil.
-func (s *Lobbies) seatedIn(r *Request) (own *entry, _ error) {
+func seatedIn(r *Request, matchOf seatFinder) (own *entry, _ error) {
 	for _, user := range r.Users {
-		e := s.matchOf(r, user)
+		e := matchOf(r, user)
 		switch {
 		case e == nil:
 		case own == nil:
@@ -115,13 +126,37 @@ func (s *Lobbies) seatedIn(r *Request) (own *entry, _ error) {
 	return own, nil
 }
 
-// matchOf returns the first match in which a user has a seat, or nil.
+// matchOf returns the lobby's first match in which a user has a seat, or nil.
 func (s *Lobbies) matchOf(r *Request, user grid.ID) *entry {
-	prefix := matchKey(r.Lobby, user)
+	prefix := seatPrefix(r.Lobby, user)
 	for e := range s.scan(r, &s.seats, prefix, prefix) {
 		return e
 	}
 	return nil
+}
+
+// matchInFamily is like matchOf, but also finds a match that other options have selected.
+func (s *Lobbies) matchInFamily(r *Request, user grid.ID) (found *entry) {
+	if own := s.matchOf(r, user); own != nil {
+		return own
+	}
+	family, _ := splitKey(r.Lobby)
+	prefix := matchKey(family, user)
+	s.seats.Ascend(prefix, func(key string) bool {
+		rest, isOwn := strings.CutPrefix(key, prefix)
+		if !isOwn {
+			return false
+		}
+		idStart := len(rest) - len(grid.ID{})
+		options := rest[:idStart-len(separator)]
+		e := s.get(joinKey(family, options), grid.ID([]byte(rest[idStart:])))
+		// A match that has not started would be created from this request's params.
+		if e.started && !slices.Contains(r.Skip, e.id) && standsIn(e.lobby, r.Lobby) {
+			found = e
+		}
+		return found == nil
+	})
+	return found
 }
 
 // scan yields the matches of an index, from a key on, that have the prefix and that the request

@@ -2,7 +2,6 @@ package lobby
 
 import (
 	"errors"
-	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -16,7 +15,7 @@ import (
 // plainLevel is the feature level from which a new match is stored under its NormalCode.
 const plainLevel = 8
 
-// A lobby's key is its handler's name, the values that select it, this separator, and its code.
+// A lobby's key is its handler's name, the options that select it, this separator, and its code.
 const separator = "\x00"
 
 // CheckModule returns an error unless a handler's name can be part of a key.
@@ -25,16 +24,6 @@ func CheckModule(module string) error {
 		return fault.New(fault.InvalidArgument, "the match's name contains a null character")
 	}
 	return nil
-}
-
-// PublicKey returns the key of the lobby for the players who give no code, and agree in the values.
-func PublicKey(module string, values []string) string {
-	var key strings.Builder
-	key.WriteString(module)
-	for _, v := range values {
-		key.WriteString("\x01" + strconv.Quote(v)) // which escapes both separators
-	}
-	return key.String() + separator
 }
 
 // CodeKey returns the key of the lobby with a code, which must be a result of StoredCode.

@@ -147,12 +147,19 @@ func (Request) Codec() pack.Codec[Request] {
 
 // appendAssignment appends r to b as a msgpack array.
 func appendAssignment(b []byte, r Assignment) []byte {
-	b = pack.AppendArray(b, 3)
+	n := 3
+	if len(r.Lobby) > 0 {
+		n = 4
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.Match[:])
 	b = pack.AppendBool(b, r.Started)
 	b = pack.AppendArray(b, len(r.Others))
 	for i := range r.Others {
 		b = pack.AppendBytes(b, r.Others[i][:])
+	}
+	if n > 3 {
+		b = pack.AppendBytes(b, []byte(r.Lobby))
 	}
 	return b
 }
@@ -174,6 +181,10 @@ func decodeAssignment(in *pack.Cursor) (r Assignment, err error) {
 		list = append(list, e)
 	}
 	r.Others = list
+	if more >= 1 {
+		more -= 1
+		r.Lobby = string(in.Bytes())
+	}
 	err = in.End(more)
 	return r, err
 }

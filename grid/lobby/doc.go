@@ -2,8 +2,9 @@
 // match.play. See docs/internals/decisions/0051-lobbies.md.
 //
 // A lobby consists of the matches with one handler, and either one code or the same values of
-// the params that select its matches. It belongs to one slot. That slot
-// makes all assignments in order, so players who arrive together fill one match after another.
+// the params that select its matches. It belongs to one slot, which all public lobbies of a handler
+// share. That slot makes all assignments in order, so players who arrive together fill one match
+// after another.
 //
 //	Assign   finds or adds a match for some users, and holds their seats for a short time
 //	Release  takes such seats back
@@ -12,7 +13,8 @@
 //
 // # Invariants
 //
-//	I1  Assign gives users who have a seat in the lobby that same match again.
+//	I1  Assign gives users who have a seat in the lobby that same match again, also after a deploy
+//	    has changed which params select it (options.go).
 //	I2  Assign never exceeds a match's size, and adds no second match to a lobby with a code.
 //	I3  A match that stops reporting is dropped, and a lobby without matches has no state.
 //

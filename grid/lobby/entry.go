@@ -107,7 +107,13 @@ func matchKey(lobby string, id grid.ID) string { return prefixOf(lobby) + string
 
 func (e *entry) key() string { return matchKey(e.lobby, e.id) }
 
-func (e *entry) seatKey(user grid.ID) string { return matchKey(e.lobby, user) + string(e.id[:]) }
+// seatKey keeps a user's seats in a family together, and among them the seats in one lobby.
+func (e *entry) seatKey(user grid.ID) string { return seatPrefix(e.lobby, user) + string(e.id[:]) }
+
+func seatPrefix(lobby string, user grid.ID) string {
+	family, options := splitKey(lobby)
+	return matchKey(family, user) + options + separator
+}
 
 func (e *entry) openKey() string {
 	return prefixOf(e.lobby) + sortable(int64(e.free())) + string(e.id[:])

@@ -78,7 +78,10 @@ var (
 		"another match has this code")
 )
 
-func slotOf(key string) grid.Slot { return grid.SlotOf([]byte(key)) }
+func slotOf(key string) grid.Slot {
+	family, _ := splitKey(key)
+	return grid.SlotOf(family)
+}
 
 // Request asks for seats in one match.
 //
@@ -102,6 +105,8 @@ type Assignment struct {
 	Match   grid.ID
 	Started bool      // if false, the match may have to be created
 	Others  []grid.ID // up to othersMax other users who have seats in it
+	// The match's lobby, if that is not the requested one; see options.go.
+	Lobby string `codec:"bytes,omitempty"`
 }
 
 // Assign gives seats to some users.

@@ -46,12 +46,56 @@ func TestCodeOfLevel7StaysUsable(t *testing.T) {
 
 func TestPublicKeysDiffer(t *testing.T) {
 	seen := map[string]bool{}
-	for _, values := range [][]string{nil, {"a"}, {"a", "b"}, {"ab"}, {"a\x01b"}, {"a\x00b"}, {`a"` + "\x01" + `"b`}} {
-		key := PublicKey("race", values)
-		if seen[key] || HasCode(key) {
-			t.Errorf("%q has the key %q", values, key)
+	for _, options := range []map[string]string{nil, {"m": "a"}, {"n": "a"}, {"m": "a", "n": "b"}, {"m": "ab"},
+		{"ma": "b"}, {"m": "a\x01b"}, {"m": "a\x00b"}, {"m\x00": "a"}, {"m": "a\"\x01\"n\"\x02\"b"}} {
+		key := PublicKey("race", options)
+		if seen[key] || HasCode(key) || len(optionsOf(key)) != len(options) {
+			t.Errorf("%q has the key %q", options, key)
+		}
+		if joinKey(splitKey(key)) != key || slotOf(key) != grid.SlotOf("race\x00") {
+			t.Errorf("the key %q is not in its handler's family", key)
 		}
 		seen[key] = true
+	}
+}
+
+func TestSeatIsFoundUnderOtherOptions(t *testing.T) {
+	type options = map[string]string
+	for _, x := range []struct {
+		seated, asked options
+		isFound       bool
+	}{
+		{nil, options{"mode": "duel"}, true},
+		{nil, options{"mode": ""}, true},
+		{options{"mode": "duel"}, nil, true},
+		{options{"mode": "duel"}, options{"map": "cave"}, true},
+		{options{"mode": "duel"}, options{"mode": "duel", "map": "cave"}, true},
+		{options{"mode": "duel"}, options{"mode": "race", "map": "cave"}, false},
+		{options{"mode": "duel", "map": "cave"}, options{"mode": "race"}, false},
+		{options{"mode": "duel"}, options{"mode": "race"}, false},
+		{options{"mode": "duel"}, options{"mode": ""}, false},
+	} {
+		s, seated := New(), PublicKey("race", x.seated)
+		id, ada, bo := grid.ID{7}, grid.ID{1}, grid.ID{2}
+		_ = s.report(&grid.Turn{}, Report{Lobby: seated, Match: id, Size: size, Users: []grid.ID{ada}})
+		finds := func(level uint64, module string, user grid.ID, skip ...grid.ID) bool {
+			r := Request{Lobby: PublicKey(module, x.asked), Users: []grid.ID{user}, Skip: skip, Size: size}
+			a, err := s.assign(&grid.Turn{FeatureLevel: level}, r)
+			return err == nil && a.Match == id && a.Lobby == seated
+		}
+		if finds(familyLevel, "race", ada) != x.isFound {
+			t.Errorf("%+v: the opposite has happened", x)
+		}
+		for what, isFound := range map[string]bool{
+			"the earlier level": finds(familyLevel-1, "race", ada),
+			"another handler":   finds(familyLevel, "rac", ada),
+			"a stranger":        finds(familyLevel, "race", bo),
+			"a skipped match":   finds(familyLevel, "race", ada, id),
+		} {
+			if isFound {
+				t.Errorf("%+v: the seat was found for %s", x, what)
+			}
+		}
 	}
 }
 
@@ -164,9 +208,11 @@ func (all model) report(s *Lobbies, turn *grid.Turn, id grid.ID, random *rand.Ra
 }
 
 func TestAgainstModel(t *testing.T) {
+	lobbies := []string{"a\x00", "a\x00X", "ab\x00",
+		PublicKey("b", map[string]string{"mode": "x"}), PublicKey("b", map[string]string{"mode": "y"})}
 	for seed := range uint64(20) {
 		random := rand.New(rand.NewPCG(seed, 0))
-		s, all, turn := New(), model{}, &grid.Turn{Stamp: 1}
+		s, all, turn := New(), model{}, &grid.Turn{Stamp: 1, FeatureLevel: familyLevel}
 		for step := range 1500 {
 			turn.Stamp += random.Int64N(2e6)
 			s.Tick(turn)
@@ -185,7 +231,7 @@ func TestAgainstModel(t *testing.T) {
 			}
 			switch action := random.IntN(20); {
 			case action < 10 || all[id] == nil:
-				all.assign(t, s, turn, Request{Lobby: []string{"a\x00", "a\x00X", "ab\x00"}[random.IntN(3)],
+				all.assign(t, s, turn, Request{Lobby: lobbies[random.IntN(len(lobbies))],
 					Users: users, Size: size, Candidate: grid.ID{1, byte(step), byte(step >> 8)},
 					Node: random.Uint32N(3)})
 			case action < 16:
