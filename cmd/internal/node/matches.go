@@ -82,17 +82,22 @@ func (n *Node) outdatedMatches() outdatedReport {
 	return r
 }
 
+// A deploy's report waits for the matches that take it in this many pauses at most.
+const (
+	switchPauses = 25
+	switchPause  = 200 * time.Millisecond
+)
+
 // awaitSwitchingMatches waits briefly for the matches that take a deploy, so that its report does
 // not name them as outdated.
 func (n *Node) awaitSwitchingMatches(ctx context.Context) {
-	const pause, tries = 200 * time.Millisecond, 25
 	isSwitching := func(r outdatedReport) bool { return r.Switching }
-	for range tries {
+	for range switchPauses {
 		reports, _ := gather[outdatedReport](ctx, n, topicOutdated, nil)
 		if !slices.ContainsFunc(slices.Collect(maps.Values(reports)), isSwitching) {
 			return
 		}
-		if clock.Sleep(ctx, n.clock, pause) != nil {
+		if clock.Sleep(ctx, n.clock, switchPause) != nil {
 			return
 		}
 	}
