@@ -12,7 +12,11 @@ import (
 
 // Fields returns the number of fields that Append appends.
 func (r *CreateRequest) Fields() int {
-	return 7
+	n := 7
+	if r.AwaitsGuest {
+		n = 8
+	}
+	return n
 }
 
 // Append appends the fields of the request to b, without an array header.
@@ -27,6 +31,9 @@ func (r *CreateRequest) Append(b []byte) []byte {
 		b = pack.AppendBytes(b, r.Nonce[:])
 	} else {
 		b = pack.AppendNil(b)
+	}
+	if r.Fields() > 7 {
+		b = pack.AppendBool(b, r.AwaitsGuest)
 	}
 	return b
 }
@@ -60,6 +67,9 @@ func readCreate(in *pack.Cursor, n int) (r *CreateRequest, err error) {
 			}
 		}
 	}
+	if n >= 8 {
+		r.AwaitsGuest = in.Bool()
+	}
 	if err = in.Err(); err != nil {
 		return r, err
 	}
@@ -77,6 +87,9 @@ func appendStartCommand(b []byte, r startCommand) []byte {
 	if r.settings.isShadowed {
 		n = 8
 	}
+	if r.settings.awaitsGuest {
+		n = 9
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendString(b, r.settings.code)
 	b = pack.AppendString(b, r.settings.label)
@@ -89,6 +102,9 @@ func appendStartCommand(b []byte, r startCommand) []byte {
 	}
 	if n > 7 {
 		b = pack.AppendBool(b, r.settings.isShadowed)
+	}
+	if n > 8 {
+		b = pack.AppendBool(b, r.settings.awaitsGuest)
 	}
 	b = pack.AppendBytes(b, r.user[:])
 	b = grid.AppendSession(b, r.session)
@@ -114,6 +130,10 @@ func decodeStartCommand(in *pack.Cursor) (r startCommand, err error) {
 		if more2 >= 1 {
 			more2 -= 1
 			r.settings.isShadowed = in.Bool()
+			if more2 >= 1 {
+				more2 -= 1
+				r.settings.awaitsGuest = in.Bool()
+			}
 		}
 	}
 	if err = in.End(more2); err != nil {
@@ -701,6 +721,9 @@ func (r *record) append(b []byte) []byte {
 	if r.settings.isShadowed {
 		n2 = 8
 	}
+	if r.settings.awaitsGuest {
+		n2 = 9
+	}
 	b = pack.AppendArray(b, n2)
 	b = pack.AppendString(b, r.settings.code)
 	b = pack.AppendString(b, r.settings.label)
@@ -713,6 +736,9 @@ func (r *record) append(b []byte) []byte {
 	}
 	if n2 > 7 {
 		b = pack.AppendBool(b, r.settings.isShadowed)
+	}
+	if n2 > 8 {
+		b = pack.AppendBool(b, r.settings.awaitsGuest)
 	}
 	if r.host != 0 {
 		b = grid.AppendSession(b, r.host)
@@ -760,6 +786,10 @@ func (r *record) decode(in *pack.Cursor) (err error) {
 		if more2 >= 1 {
 			more2 -= 1
 			r.settings.isShadowed = in.Bool()
+			if more2 >= 1 {
+				more2 -= 1
+				r.settings.awaitsGuest = in.Bool()
+			}
 		}
 	}
 	if err = in.End(more2); err != nil {

@@ -31,6 +31,8 @@ type CreateRequest struct {
 	// how many milliseconds to wait for an absent host; 0 means ten seconds
 	WaitMs int     `codec:"size"`
 	Nonce  grid.ID `codec:"nil"` // random; a retry with the same nonce gets the same match
+	// until it has had a guest, the match waits ten minutes for a lost host, also without a session
+	AwaitsGuest bool `codec:"omitempty" sdk:"late"`
 }
 
 func (r *CreateRequest) validate() error {
@@ -103,6 +105,7 @@ func (g *gateway) create(ctx context.Context, c *grid.Caller, r *CreateRequest) 
 	if !g.AtLevel(updateLevel) {
 		cmd.settings.isShadowed = false // older nodes do not know the field
 	}
+	cmd.settings.awaitsGuest = r.AwaitsGuest && g.AtLevel(guestWaitLevel)
 	if code == "" {
 		return g.startWithNewCode(ctx, cmd, nonce)
 	}
@@ -171,11 +174,17 @@ var errMatches = fault.New(fault.ResourceExhausted,
 	"this code's slot has %d hosted matches: choose another code", MatchesPerSlotMax)
 
 func (s *Matches) start(t *grid.Turn, r startCommand) (Listing, error) {
+	if t.FeatureLevel < guestWaitLevel {
+		r.settings.awaitsGuest = false // as on a replica that does not know the field
+	}
 	other, isTaken := s.byCode.Get(r.settings.code)
+	isInUse := isTaken && !other.isAbandonedBy(r.user, r.session)
 	switch {
 	case isTaken && other.id == r.id:
 		return s.restart(t, other, &r), nil
-	case isTaken && !other.isAbandonedBy(r.user, r.session):
+	case isInUse && other.isAwaiting(r.user):
+		return s.startAgain(t, other, &r), nil
+	case isInUse:
 		return Listing{}, lobby.ErrCodeTaken
 	case s.get(match.Key(r.id)) != nil: // another code has led to the same id
 		return Listing{}, lobby.ErrCodeTaken
@@ -222,7 +231,7 @@ func (s *Matches) restart(t *grid.Turn, m *record, r *startCommand) Listing {
 // reservation, keep a match alive. A game that has crashed can then use its code again at once.
 func (m *record) isAbandonedBy(user grid.ID, id grid.SessionID) bool {
 	isLeftOver := func(s seat) bool {
-		isOwnAbsence := s.user == user && s.state == away
+		isOwnAbsence := s.user == user && s.isAbsent()
 		isOwnReservation := s.session == id && s.state == reserved
 		return isOwnAbsence || isOwnReservation
 	}

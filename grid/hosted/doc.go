@@ -29,6 +29,8 @@
 //	I8  A closed match reserves a seat only for a user's session that replaces an absent one.
 //	I9  The settings belong to the match. Only a backend, or the host in its current term, changes
 //	    them, and each change raises the revision.
+//	I10 An open match that awaits its first guest keeps the seat and the role of a lost host for
+//	    GuestWait, also without its session. Only the same user can take them (first_guest.go).
 //
 // # Concurrency, failure and limits
 //

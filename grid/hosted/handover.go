@@ -14,6 +14,7 @@ import (
 func (s *Matches) update(t *grid.Turn, m *record) {
 	old := s.get(m.key())
 	m.expireSeats(t)
+	m.followGuestWait()
 	m.trimKeptSeats()
 	needsHost := m.needsHost(t.Stamp)
 	isOrphaned := needsHost && !m.hasHeir()
@@ -32,11 +33,12 @@ func (s *Matches) update(t *grid.Turn, m *record) {
 	}
 }
 
-// expireSeats drops unused reservations. It also marks the sessions of dead gateways as away, since
-// their users' slots report them one by one, and none of them may become the host meanwhile.
+// expireSeats drops unused reservations and held seats. It also marks the sessions of dead gateways
+// as away, since their users' slots report them one by one, and none of them may become the host
+// meanwhile.
 func (m *record) expireSeats(t *grid.Turn) {
 	m.seats = slices.DeleteFunc(m.seats,
-		func(s seat) bool { return s.state == reserved && s.until <= t.Stamp })
+		func(s seat) bool { return s.expires() && s.until <= t.Stamp })
 	for i, s := range m.seats {
 		if s.isPresent() && t.Fences.Dead(s.origin) {
 			m.markAway(t, &m.seats[i])
@@ -130,7 +132,7 @@ func (s *Matches) Rewind(t *grid.Turn, _ int64) {
 	for _, old := range s.byKey.Values() {
 		m := old.clone()
 		for i, seat := range m.seats {
-			longest := m.settings.wait
+			longest := m.waitFor(seat.session)
 			if seat.state == reserved {
 				longest = reservationLife.Microseconds()
 			}

@@ -18,6 +18,9 @@ const (
 	UpdateBurstMax = 10
 	// WaitMax is the longest wait for an absent host.
 	WaitMax = 10 * time.Minute
+	// GuestWait is the wait for an absent host who has had no guest, as in an authoritative match
+	// with a code. It starts again when the host's session ends, which downtime can cause.
+	GuestWait = 10 * time.Minute
 )
 
 const (

@@ -19,6 +19,8 @@ type settings struct {
 	isClosed bool `codec:"omitempty"` // to new players
 	// isShadowed is set instead of public for a shadow-banned host, who must not learn of the ban.
 	isShadowed bool `codec:"omitempty"`
+	// awaitsGuest is cleared once the host has had a guest; see first_guest.go.
+	awaitsGuest bool `codec:"omitempty"`
 }
 
 func (s *settings) setPublic(public, isShadowed bool) {
@@ -66,6 +68,7 @@ const (
 	present
 	away
 	removed // by the host, and about to leave the stream
+	held    // for a host whose session has ended before the first guest came
 )
 
 func (m *record) key() []byte { return match.Key(m.id) }
@@ -99,7 +102,11 @@ func (m *record) countSeats(selected func(seat) bool) (n int) {
 }
 
 func (s seat) isPresent() bool  { return s.state == present }
-func (s seat) isOnStream() bool { return s.state != reserved }
+func (s seat) isOnStream() bool { return s.state != reserved && s.state != held }
+func (s seat) isAbsent() bool   { return s.state == away || s.state == held }
+
+// expires reports whether the seat is dropped when its time is up.
+func (s seat) expires() bool { return !s.isOnStream() }
 
 func (m *record) isAnyonePresent() bool { return m.firstSeat(seat.isPresent) != nil }
 
@@ -122,7 +129,7 @@ func (m *record) due() int64 {
 	at := int64(math.MaxInt64)
 	for _, s := range m.seats {
 		isAwaitedHost := s.session == m.host && s.state == away && waitMatters
-		if s.state == reserved || isAwaitedHost {
+		if s.expires() || isAwaitedHost {
 			at = min(at, s.until)
 		}
 	}
@@ -150,7 +157,7 @@ func (m *record) listing() Listing {
 
 // isListed reports whether the match belongs in the directory. It must have a player to meet.
 func (m *record) isListed() bool {
-	return m.settings.public && m.isAnyonePresent()
+	return m.settings.public && m.isAnyonePresent() && m.awaitedHost() == nil
 }
 
 func (m *record) hostState() Host {

@@ -64,7 +64,7 @@ func (m *record) isApproved(user grid.ID) bool {
 // hasSeatToReplace reports whether a user has an absent session whose seat a new one can take. The
 // user's slot removes the absent session from the stream before it adds the new one.
 func (m *record) hasSeatToReplace(user grid.ID) bool {
-	absent := m.countSeats(func(s seat) bool { return s.user == user && s.state == away })
+	absent := m.countSeats(func(s seat) bool { return s.user == user && s.isAbsent() })
 	coming := m.countSeats(func(s seat) bool { return s.user == user && s.state == reserved })
 	return absent > coming
 }
@@ -118,7 +118,7 @@ func (m *record) admits(id grid.SessionID) bool {
 func (m *record) markAway(t *grid.Turn, s *seat) {
 	if s.state != away {
 		s.state = away
-		s.until = t.Stamp + m.settings.wait
+		s.until = t.Stamp + m.waitFor(s.session)
 	}
 }
 
@@ -127,17 +127,25 @@ func (m *record) markAway(t *grid.Turn, s *seat) {
 func (m *record) extendWaitIfDeserted(t *grid.Turn) {
 	host := m.seatOf(m.host)
 	if host != nil && host.state == away && !m.isAnyonePresent() {
-		host.until = t.Stamp + max(m.settings.wait, defaultWait.Microseconds())
+		extended := t.Stamp + max(m.settings.wait, defaultWait.Microseconds())
+		if !m.settings.awaitsGuest || extended > host.until { // GuestWait must not get shorter
+			host.until = extended
+		}
 	}
 }
 
 // Unseat implements grid.HostedMatches.
 func (s *Matches) Unseat(t *grid.Turn, key []byte, id grid.SessionID) {
 	m := s.get(key)
-	if m == nil || m.seatOf(id) == nil {
+	if m == nil || m.seatOf(id) == nil || m.seatOf(id).state == held {
 		return
 	}
 	m = m.clone()
-	m.seats = slices.DeleteFunc(m.seats, func(s seat) bool { return s.session == id })
+	if own := m.seatOf(id); m.holdsSeatOf(t, own) {
+		own.state = held
+		own.until = t.Stamp + GuestWait.Microseconds()
+	} else {
+		m.seats = slices.DeleteFunc(m.seats, func(s seat) bool { return s.session == id })
+	}
 	s.update(t, m)
 }

@@ -154,7 +154,7 @@ func (m *record) validate() error {
 	if m.host != 0 && m.seatOf(m.host) == nil {
 		return errors.New("the host has no seat")
 	}
-	if m.firstSeat(func(s seat) bool { return s.state > removed }) != nil {
+	if m.firstSeat(func(s seat) bool { return s.state > held }) != nil {
 		return errors.New("a seat has an unknown state")
 	}
 	return nil

@@ -90,6 +90,7 @@ func TestStartIgnoresNewFieldsBelowTheirLevel(t *testing.T) {
 	cmd.settings.setPublic(false, false)
 	_, _ = plain.start(turnAt(1), cmd)
 	cmd.settings.setPublic(true, true)
+	cmd.settings.awaitsGuest = true
 	_, _ = shadowed.start(turnAt(1), cmd)
 	if !slices.Equal(gridtest.Encode(plain), gridtest.Encode(shadowed)) || plain.get(sampleKey).revision != 0 {
 		t.Fatalf("the match is %+v", shadowed.get(sampleKey))

@@ -4191,12 +4191,14 @@ namespace Throng
         /// host.</param>
 /// <param name="waitMs">How many milliseconds to wait for an absent host; 0 means ten
         /// seconds.</param>
+/// <param name="awaitsGuest">Until it has had a guest, the match waits ten minutes for a lost host,
+        /// also without a session.</param>
 /// <param name="nonce">Random; a retry with the same nonce gets the same match. The default is
         /// random.</param>
-        public Task<HostedListing> CreateAsync(long limit, string? code = null, string? label = null, bool? @public = null, bool? handover = null, long? waitMs = null, Guid? nonce = null, CancellationToken cancel = default) =>
+        public Task<HostedListing> CreateAsync(long limit, string? code = null, string? label = null, bool? @public = null, bool? handover = null, long? waitMs = null, Guid? nonce = null, CancellationToken cancel = default, bool? awaitsGuest = null) =>
             _sender.Send("hosted.create", 0x2501, Mode.Repeatable, w =>
             {
-                var n = nonce != null ? 7 : waitMs != null ? 6 : handover != null ? 5 : @public != null ? 4 : label != null ? 3 : code != null ? 2 : 1;
+                var n = awaitsGuest != null ? 8 : nonce != null ? 7 : waitMs != null ? 6 : handover != null ? 5 : @public != null ? 4 : label != null ? 3 : code != null ? 2 : 1;
                 w.Array(n);
                 w.Field("limit").Number(limit);
                 if (n > 1) w.Field("code").String(code ?? "");
@@ -4205,6 +4207,7 @@ namespace Throng
                 if (n > 4) w.Field("handover").Bool(handover ?? false);
                 if (n > 5) w.Field("waitMs").Number(waitMs ?? 0);
                 if (n > 6) w.Field("nonce").Id(nonce ?? Guid.NewGuid());
+                if (n > 7) w.Field("awaitsGuest").Bool(awaitsGuest ?? false);
             }, HostedListing.Decode, "hosted", cancel);
 
 /// <summary>Looks up a hosted match by its code. Join the match by its id next.</summary>

@@ -1808,11 +1808,15 @@ export interface HostedCreateRequest {
   waitMs?: number;
   /** Random; a retry with the same nonce gets the same match. The default is random. */
   nonce?: string | null;
+  /**
+* Until it has had a guest, the match waits ten minutes for a lost host, also without a session.
+   */
+  awaitsGuest?: boolean;
 }
 
 function writeHostedCreateRequest(w: Writer, v: HostedCreateRequest): void {
-  checkNames(v, "limit code label public handover waitMs nonce");
-  const n = v.nonce !== undefined ? 7 : v.waitMs !== undefined ? 6 : v.handover !== undefined ? 5 : v.public !== undefined ? 4 : v.label !== undefined ? 3 : v.code !== undefined ? 2 : 1;
+  checkNames(v, "limit code label public handover waitMs nonce awaitsGuest");
+  const n = v.awaitsGuest !== undefined ? 8 : v.nonce !== undefined ? 7 : v.waitMs !== undefined ? 6 : v.handover !== undefined ? 5 : v.public !== undefined ? 4 : v.label !== undefined ? 3 : v.code !== undefined ? 2 : 1;
   w.array(n);
   w.field("limit").number(v.limit);
   if (n > 1) w.field("code").string(v.code ?? "");
@@ -1821,6 +1825,7 @@ function writeHostedCreateRequest(w: Writer, v: HostedCreateRequest): void {
   if (n > 4) w.field("handover").bool(v.handover ?? false);
   if (n > 5) w.field("waitMs").number(v.waitMs ?? 0);
   if (n > 6) w.field("nonce").id(v.nonce ?? newId());
+  if (n > 7) w.field("awaitsGuest").bool(v.awaitsGuest ?? false);
 }
 
 /** Looks up a hosted match by its code. Join the match by its id next. */

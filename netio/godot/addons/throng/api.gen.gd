@@ -5144,6 +5144,8 @@ class HostedOperations:
 ## How many milliseconds to wait for an absent host; 0 means ten seconds.
 	## [br][param nonce]:
 ## Random; a retry with the same nonce gets the same match. The default is random.
+	## [br][param awaits_guest]:
+## Until it has had a guest, the match waits ten minutes for a lost host, also without a session.
 	func create(
 		limit: int,
 		code: String = "",
@@ -5153,6 +5155,7 @@ class HostedOperations:
 		wait_ms: int = 0,
 		nonce: String = "",
 		cancel: ThrongCancel = null,
+		awaits_guest: bool = false,
 	) -> HostedListing:
 		var w := Writer.new()
 		var n := 1
@@ -5168,6 +5171,8 @@ class HostedOperations:
 			n = 6
 		if nonce:
 			n = 7
+		if awaits_guest:
+			n = 8
 		w.array(n)
 		w.field("limit").number(limit)
 		if n > 1:
@@ -5182,6 +5187,8 @@ class HostedOperations:
 			w.field("wait_ms").number(wait_ms)
 		if n > 6:
 			w.field("nonce").id(nonce if nonce else Ids.new_id())
+		if n > 7:
+			w.field("awaits_guest").boolean(awaits_guest)
 		var reply := HostedListing.new()
 		await _sender.send("hosted.create", 0x2501, Sender.Mode.REPEATABLE, w, reply, "hosted", cancel)
 		return reply

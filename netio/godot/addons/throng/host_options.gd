@@ -10,5 +10,6 @@ var public := false
 ## Whether a guest replaces a lost host: see [signal ThrongPeer.became_host]. Otherwise the room ends
 ## with its host.
 var handover := false
-## The seconds for which the room waits for a host who has lost its connection, up to 600.
+## The seconds for which the room waits for a host who has lost its connection, up to 600. Until
+## the host has had a guest, the room waits for ten minutes instead.
 var host_wait := 10.0

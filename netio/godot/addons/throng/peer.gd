@@ -329,6 +329,8 @@ func _on_room_closed(reason: ThrongError) -> void:
 	var is_unadmitted := _is_joining and not _ended and not _get_unique_id()
 	if is_unadmitted and _room != game and _Rooms.is_race(reason):
 		_set_room(null)
+	elif reason and _is_session_lost():
+		_end(_session_lost()) # the room has not waited
 	else:
 		_end(reason)
 
@@ -372,7 +374,8 @@ func _inherit(guest: _Guest) -> void:
 	if snapshot.error:
 		return _end(snapshot.error)
 	# The creator has nothing to restore, and its game expects the id 1 when host_game returns.
-	if _term == 1 and snapshot.value == null:
+	var is_new_game := _term == 1 or (_is_joining and hosting.is_creator)
+	if is_new_game and snapshot.value == null:
 		_become_host()
 	_inheritance = snapshot
 	_events.add(_Events.Kind.HOSTING, _Role.HOST)
@@ -498,14 +501,37 @@ func _tick() -> void:
 		return
 	if _was_attached and not _is_attached():
 		return _close() # nothing will poll it again, so the other players would wait for good
-	if game._is_online() and game._session.id() != _session:
-		var text := "the session was lost, so the other players have seen this one leave"
-		return _end(ThrongError.new(ThrongError.Code.ABORTED, text, ThrongError.SESSION_EXPIRED))
+	if _is_session_lost():
+		return _follow_new_session()
 	if not _role:
 		return
 	if _has_new_term():
 		_role.stop() # the handover follows once the game has polled the last packets
 	_role.tick()
+
+
+func _is_session_lost() -> bool:
+	return game._session.id() != _session
+
+
+static func _session_lost() -> ThrongError:
+	var text := "the session was lost, so the other players have seen this one leave"
+	return ThrongError.new(ThrongError.Code.ABORTED, text, ThrongError.SESSION_EXPIRED)
+
+
+# A room that has had no guest waits for its host, and gives the role to the new session once the
+# match has entered again. No peer has seen a leave, so the game continues without a handover.
+func _follow_new_session() -> void:
+	var host := _role as _Host
+	if not host or host.has_had_guests() or _room != game:
+		return _end(_session_lost())
+	var hosting := _room._hosting
+	if hosting.is_host():
+		_session = hosting.host
+		_term = hosting.term
+		host.note_new_session()
+	elif _has_new_term():
+		_end(_session_lost())
 
 
 func _leave() -> void:

@@ -89,6 +89,9 @@ func _initialize() -> void:
 		_closed_room_lets_its_players_return: _options(true, LONG_WAIT),
 		_bad_snapshots_are_refused: _options(true, LONG_WAIT),
 		_two_handovers_keep_the_newest_snapshot: _options(true, LONG_WAIT),
+		_room_waits_for_its_first_guest: _options(false, LONG_WAIT),
+		_restarted_host_meets_its_first_guest: _options(false, LONG_WAIT),
+		_closed_room_ends_with_the_session: _options(false, LONG_WAIT),
 		_host_returns_in_time: _options(true, LONG_WAIT),
 		_host_returns_as_a_guest: _options(true, SHORT_WAIT),
 		_host_returns_at_the_last_moment: _options(true, SHORT_WAIT),
@@ -504,6 +507,84 @@ func _two_handovers_keep_the_newest_snapshot() -> void:
 	await _play([_c, d])
 	_check(_c.snapshots == [largest] and d.snapshots.is_empty(), "the second snapshot")
 	_check(d.signals == ["handover", "handover"], str(d.signals))
+
+
+# Opens another room, in which the host is alone.
+func _host_alone(device: String) -> Player:
+	var host := _table.add_seat(Player.new(), await _table.log_in(device)) as Player
+	host.use(await host.client.host_game("", 2, _options(false, SHORT_WAIT)))
+	_code = host.room.code
+	await _play([host])
+	return host
+
+
+# Ends a player's session while it is offline. Returns a client of the same user without that session.
+func _expire(player: Player, device: String) -> ThrongClient:
+	await _cut(player)
+	DirAccess.remove_absolute("user://" + device)
+	var other := await _table.log_in(device)
+	var is_away := func(listed: ThrongApi.SessionInfo) -> bool:
+		return listed.id == player.client.session_id and not listed.attached
+	var page := await other.sessions.list()
+	while not page.error and not page.sessions.any(is_away):
+		page = await other.sessions.list()
+	var result := await other.sessions.end(player.client.session_id)
+	_check(not page.error and not result.error, str(page.error, result.error))
+	return other
+
+
+# Returns a friend who has a seat, and waits for the host.
+func _send_friend() -> Player:
+	var friend := await _new_player()
+	_join(friend)
+	var is_seated := func() -> bool:
+		return friend.client._session.streams.values().any(func(s: ThrongStream) -> bool: return s._opened)
+	await _expect(is_seated, "the friend has no seat")
+	return friend
+
+
+# The host's game was in the background, and keeps its peer and its world.
+func _room_waits_for_its_first_guest() -> void:
+	var device := "device-%d" % randi()
+	var host := await _host_alone(device)
+	await _expire(host, device)
+	host.room.set_label("changed offline")
+	host.room.store_snapshot("stored offline")
+	var friend := await _send_friend()
+	_restore(host)
+	await _play([host, friend])
+	_check(host.signals.is_empty() and host.snapshots == [null], str(host.signals, host.snapshots))
+	_check(host.room.get_member(1).session == host.client.session_id, "the host has its old session")
+	await host.room.game._hosting.finish()
+	_check(host.room.label == "changed offline", host.room.label)
+	var stored := await host.room.game._hosting.load_snapshot()
+	_check(str(stored.value) == "stored offline", str(stored.value))
+	await _cut(host)
+	await _expect_end(friend, ThrongError.HOSTED_HOST_LEFT)
+
+
+func _restarted_host_meets_its_first_guest() -> void:
+	for hosts_again: bool in [true, false]:
+		var device := "device-%d" % randi()
+		var client := await _expire(await _host_alone(device), device)
+		var friend := await _send_friend()
+		var restarted := _table.add_seat(Player.new(), client) as Player
+		if hosts_again:
+			var error := restarted.use(await client.host_game(_code, 2))
+			_check(not error and restarted.api.is_server(), "hosting again: %s" % error)
+		else:
+			await _join(restarted)
+		await _play([restarted, friend])
+		_check(restarted.snapshots == [null], str(restarted.snapshots))
+
+
+func _closed_room_ends_with_the_session() -> void:
+	var device := "device-%d" % randi()
+	var host := await _host_alone(device)
+	await host.room.set_open(false)
+	await _expire(host, device)
+	_restore(host)
+	await _expect_end(host, ThrongError.SESSION_EXPIRED)
 
 
 func _host_returns_in_time() -> void:

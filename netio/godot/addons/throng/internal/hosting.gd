@@ -13,6 +13,7 @@ const FINISH_WITHIN := 10_000.0
 var host := "" # a session; empty while the host has left and all guests are away
 var term := 0 # rises with each change of the host
 var approved: Array = [] # the sessions of the guests that this host has inherited
+var is_creator := false # the room comes from host_game
 var ends_with_leave := false # the room, for all players
 var settings: RoomSettings
 
@@ -39,9 +40,12 @@ func is_host() -> bool:
 # Pushes and replies can overtake each other, so the highest term wins.
 func note(record: ThrongApi.HostedHost) -> void:
 	if record.term > term:
+		# A host who has only changed its session still has the newest world.
+		var has_no_other_host := record.term == term + 1 and record.session == _session.id()
+		if not has_no_other_host:
+			_unsent = PackedByteArray()
 		term = record.term
 		host = record.session
-		_unsent = PackedByteArray()
 	settings.note(record)
 
 
@@ -123,6 +127,8 @@ func _has_unanswered_changes() -> bool:
 func _send_snapshot() -> void:
 	if _is_storing or _unsent.is_empty() or not _session.connection.is_online:
 		return
+	if not is_host():
+		return # the session is new, and has yet to get the role back
 	var snapshot := _unsent
 	var sent_in := term
 	_unsent = PackedByteArray()

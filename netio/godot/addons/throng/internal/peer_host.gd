@@ -69,6 +69,15 @@ func forget_former_guests() -> void:
 	_returning_users.clear()
 
 
+func has_had_guests() -> bool:
+	return _next_id > HOST + 1
+
+
+# Call it when the host has got its room back with a new session.
+func note_new_session() -> void:
+	members[HOST] = _member_of(_game._session.id())
+
+
 func has_unapproved_guests() -> bool:
 	return _approved.size() < links.size()
 

@@ -5,6 +5,7 @@ signal changed(was_open: bool)
 
 enum Setting { OPEN, PUBLIC, LABEL, LIMIT }
 
+const Clock := preload("clock.gd")
 const Latch := preload("latch.gd")
 const Session := preload("session.gd")
 
@@ -17,6 +18,8 @@ var _session: Session
 var _id: String
 var _stop: ThrongCancel
 var _revision := 0
+var _host := "" # a session
+var _term := 0
 # Each setting has one request at a time, so that a retry cannot undo a later change. Settings do
 # not share requests, or an invalid label would keep the room from closing.
 var _sending: Dictionary[Setting, bool] = {}
@@ -35,8 +38,11 @@ func _init(session: Session, id: String, stop: ThrongCancel) -> void:
 	_stop = stop
 
 
-# Pushes and replies can overtake each other, so the highest revision wins.
+# Pushes and replies can overtake each other, so the highest term and revision win.
 func note(record: ThrongApi.HostedHost) -> void:
+	if record.term > _term:
+		_term = record.term
+		_host = record.session
 	if record.revision <= _revision:
 		return
 	var was_open := is_open
@@ -102,7 +108,18 @@ func _send(setting: Setting, next: Change) -> ThrongError:
 		)
 	if not reply.error:
 		note(reply)
+	elif reply.error.reason == ThrongError.HOSTED_NOT_HOST and await _has_role_back(next.term):
+		next.term += 1
+		return await _send(setting, next)
 	return reply.error
+
+
+# Reports whether this player's new session has directly succeeded its lost one, which hosted in the
+# given term. A change can reach the server before the new session has entered the room.
+func _has_role_back(term: int) -> bool:
+	while _term == term and _host != _session.id() and not _stop.reason:
+		await Clock.next_frame()
+	return _term == term + 1 and _host == _session.id()
 
 
 func _has_timed_out(reply: ThrongResult) -> bool:

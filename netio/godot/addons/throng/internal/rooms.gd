@@ -35,9 +35,11 @@ static func host(
 	var wait_ms := maxi(1, roundi(options.host_wait * 1000)) # 0 would select the server's default
 	await _finish_leaves(session)
 	var room := await session.api.hosted.create(
-		limit, code, options.label, options.public, options.handover, wait_ms, "", cancel
+		limit, code, options.label, options.public, options.handover, wait_ms, "", cancel, true
 	)
 	var game := await _enter(session, room, options.public, cancel)
+	if not game.error:
+		game._hosting.is_creator = true
 	if game.error and not room.error:
 		session.api.hosted.close(room.id) # or its code would stay taken until the seat expires
 	return _announce(game)
