@@ -69,6 +69,7 @@ func (m *record) chooseHost() {
 	if next != m.host {
 		m.host = next
 		m.term++
+		m.settings.awaitsGuest = false // only the creator has a code to send
 	}
 }
 

@@ -37,7 +37,8 @@ type member struct {
 	hasEntered bool
 	since      time.Duration // of the reservation or the absence
 	isApproved bool
-	isAwaited  bool // since is the start of secondWait
+	patience   time.Duration // how long the absence may last
+	isHeld     bool          // the host's seat, without its session on the stream
 }
 
 // naive is the model of a match.
@@ -75,18 +76,31 @@ func (x *member) isAbsent() bool  { return x.hasEntered && x.isAway }
 func (x *member) isPresent() bool { return x.hasEntered && !x.isAway }
 func (x *member) isInside() bool  { return x.hasEntered }
 
-func (x *member) isOverdue(now time.Duration) bool {
-	if x.isAwaited {
-		return x.isAbsent() && now-x.since > secondWait
+func (x *member) isGone() bool { return x.isAbsent() || x.isHeld }
+
+func (x *member) isOverdue(now time.Duration) bool { return x.isAbsent() && now-x.since > x.patience }
+
+func (x *member) hasExpired(now time.Duration) bool {
+	if x.isHeld {
+		return now-x.since > hosted.GuestWait
 	}
-	return x.isAbsent() && now-x.since > wait
+	return !x.hasEntered && now-x.since > reservation
 }
+
+func (m *naive) waitsLongFor(x *member) bool {
+	return x == m.host && m.AwaitsGuest && !m.isClosed && m.Limit > 1
+}
+
+func (m *naive) missesHost() bool { return m.AwaitsGuest && m.host != nil && m.host.isGone() }
 
 // noteComing is called just before a member becomes present.
 func (m *naive) noteComing(now time.Duration) {
-	if m.host != nil && m.host.isAbsent() && len(m.selected((*member).isPresent)) == 0 {
+	if m.host == nil || !m.host.isAbsent() || len(m.selected((*member).isPresent)) > 0 {
+		return
+	}
+	if m.host.since+m.host.patience < now+secondWait {
 		m.host.since = now
-		m.host.isAwaited = true
+		m.host.patience = secondWait
 	}
 }
 
@@ -107,9 +121,28 @@ func (o *model) end(m *naive) {
 	m.host = nil
 }
 
+// meet applies the rules for a host who awaits a first guest.
+func (o *model) meet(m *naive) {
+	if !m.AwaitsGuest || !slices.Contains(m.members, m.host) {
+		return
+	}
+	returned := m.selected(func(x *member) bool { return x.User == m.host.User && x.isPresent() })
+	if m.host.isHeld && len(returned) > 0 {
+		o.seen["a held seat was taken again"]++
+		m.members = m.selected(func(x *member) bool { return x != m.host })
+		m.host = returned[0]
+		m.host.isApproved = true
+		m.term++
+	}
+	if m.host.isPresent() && len(m.selected((*member).isPresent)) > 1 {
+		m.AwaitsGuest = false
+	}
+}
+
 // settle applies the rules for a missing host.
 func (o *model) settle(m *naive) {
-	m.members = m.selected(func(x *member) bool { return x.hasEntered || o.now-x.since < reservation })
+	m.members = m.selected(func(x *member) bool { return !x.hasExpired(o.now) })
+	o.meet(m)
 	m.trimCapacity()
 	hasLeft := !slices.Contains(m.members, m.host)
 	isOverdue := !hasLeft && m.host.isOverdue(o.now) && len(m.selected((*member).isPresent)) > 0
@@ -124,10 +157,12 @@ func (o *model) settle(m *naive) {
 		o.seen[fmt.Sprint("handed over, after a wait: ", isOverdue)]++
 		m.host = present[0]
 		m.term++
+		m.AwaitsGuest = false
 	case hasLeft && m.host != nil:
 		o.seen["without a host"]++
 		m.host = nil
 		m.term++
+		m.AwaitsGuest = false
 	}
 }
 
@@ -136,18 +171,44 @@ func (o *model) drop(m *naive, a *actor) {
 	o.settle(m)
 }
 
+// lose is like drop, but for a session that has ended or was replaced.
+func (o *model) lose(m *naive, a *actor) {
+	if own := m.find(a); own != nil && own.isAbsent() && m.waitsLongFor(own) {
+		own.hasEntered = false
+		own.isHeld = true
+		own.since = o.now
+	}
+	o.drop(m, a)
+}
+
+func (o *model) createAgain(m *naive, r hosted.CreateRequest) {
+	o.seen["created again"]++
+	m.CreateRequest = r
+	m.AwaitsGuest = true
+	m.isClosed = false
+	m.snapshot = ""
+	m.revision++
+}
+
 func (o *model) create(a *actor) {
 	r := hosted.CreateRequest{Code: fmt.Sprint("C", o.random.IntN(2)), Limit: 1 + o.random.IntN(4),
-		Public: o.random.IntN(2) == 0, Handover: o.random.IntN(4) > 0, WaitMs: int(wait.Milliseconds())}
+		Public: o.random.IntN(2) == 0, Handover: o.random.IntN(4) > 0, WaitMs: int(wait.Milliseconds()),
+		AwaitsGuest: o.random.IntN(2) == 0}
 	created, err := do(o.world, a.Caller, hosted.Create, &r)
 	for _, m := range o.matches {
 		if m.hasEnded || m.Code != r.Code {
 			continue
 		}
 		leftOver := m.selected(func(x *member) bool {
-			return x.User == a.User && x.isAbsent() || x.actor == a && !x.hasEntered
+			return x.User == a.User && x.isGone() || x.actor == a && !x.hasEntered
 		})
-		if len(leftOver) < len(m.members) {
+		isInUse := len(leftOver) < len(m.members)
+		if isInUse && m.missesHost() && m.host.User == a.User {
+			o.want(err, nil)
+			o.createAgain(m, r)
+			return
+		}
+		if isInUse {
 			o.seen["taken"]++
 			o.want(err, lobby.ErrCodeTaken)
 			return
@@ -168,8 +229,8 @@ func (o *model) create(a *actor) {
 
 // expectSeat returns the error of a request for a seat.
 func (o *model) expectSeat(m *naive, a *actor) error {
-	absent := m.selected(func(x *member) bool { return x.User == a.User && x.isAbsent() })
-	coming := m.selected(func(x *member) bool { return x.User == a.User && !x.hasEntered })
+	absent := m.selected(func(x *member) bool { return x.User == a.User && x.isGone() })
+	coming := m.selected(func(x *member) bool { return x.User == a.User && !x.hasEntered && !x.isHeld })
 	isNew := len(absent) <= len(coming)
 	switch {
 	case m.hasEnded:
@@ -220,7 +281,7 @@ func (o *model) arrive(m *naive, a *actor) {
 	}
 	for _, x := range m.selected(func(x *member) bool { return x.User == a.User && x.isAbsent() }) {
 		o.seen["replaced an own session"]++
-		o.drop(m, x.actor)
+		o.lose(m, x.actor)
 	}
 	own := m.find(a)
 	switch {
@@ -231,9 +292,10 @@ func (o *model) arrive(m *naive, a *actor) {
 	case own != nil && len(m.selected((*member).isInside)) < m.capacity:
 		m.noteComing(o.now)
 		own.hasEntered = true
+		own.isHeld = false
 	default:
 		o.seen["refused by the stream"]++
-		m.members = m.selected(func(x *member) bool { return x != own })
+		m.members = m.selected(func(x *member) bool { return x != own || x.isHeld })
 	}
 }
 
@@ -243,7 +305,10 @@ func (o *model) disconnect(a *actor) {
 	for _, m := range o.matches {
 		if own := m.find(a); own != nil && own.hasEntered {
 			own.since = o.now
-			own.isAwaited = false
+			own.patience = wait
+			if m.waitsLongFor(own) {
+				own.patience = hosted.GuestWait
+			}
 		}
 	}
 }
@@ -272,7 +337,7 @@ func (o *model) replace(a *actor) {
 	_, err := do(o.world, &backend, session.End, &session.EndRequest{User: a.User, Session: a.Session})
 	o.want(err, nil)
 	for _, m := range o.matches {
-		o.drop(m, a)
+		o.lose(m, a)
 	}
 	o.actors[slices.Index(o.actors, a)] = &actor{Caller: o.connect(a.User, o.Origin())}
 }
@@ -445,7 +510,7 @@ func (o *model) checkList() {
 	var want []hosted.Listing
 	for _, m := range o.matches {
 		isWanted := (!onlyOpen || m.isOpen()) && (label == "" || label == m.Label)
-		if m.Public && isWanted && len(m.selected((*member).isPresent)) > 0 {
+		if m.Public && isWanted && !m.missesHost() && len(m.selected((*member).isPresent)) > 0 {
 			want = append(want, hosted.Listing{ID: m.id, Code: m.Code, Label: m.Label,
 				Players: min(len(m.members), m.capacity), Limit: m.Limit, Closed: m.isClosed})
 		}
@@ -478,7 +543,7 @@ func runModel(t *testing.T, seed uint64, seen map[string]int) {
 	for _, a := range slices.Clone(o.actors) {
 		o.replace(a)
 	}
-	o.pass(reservation + step)
+	o.pass(hosted.GuestWait + step)
 	for _, things := range []string{"hosted_matches", "hosted_seats", "listed_matches"} {
 		if size := o.Sizes().Of(things); size != (grid.Size{}) {
 			t.Errorf("%s are left: %v", things, size)
@@ -492,7 +557,7 @@ func TestModel(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) { runModel(t, seed, seen) })
 	}
 	t.Log(seen)
-	const cases = 12
+	const cases = 14
 	if len(seen) != cases {
 		t.Errorf("the runs have reached %d of %d cases", len(seen), cases)
 	}
