@@ -35,7 +35,7 @@ func (dealer) Init([]byte) (authoritative.Settings, error) {
 
 func (d dealer) Loop(tick int64, inputs []authoritative.Input) error {
 	host := d.Dispatcher
-	host.Passed()
+	d.passed.Add(int64(host.Passed()))
 	fmt.Fprint(&d.told, "tick with ", len(inputs))
 	err := d.counter.Loop(tick, inputs)
 	for i, in := range inputs {

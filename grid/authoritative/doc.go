@@ -44,7 +44,8 @@
 // Queued inputs and held messages move with the state (handover.go). Later inputs go back to their
 // players' nodes, and from there to the next host (detour.go).
 //
-// A match whose handler is Pinned cannot move. Planned moves of its slot wait for it.
+// shutdown.go has the steps of a node's stop. A match whose handler is Pinned cannot move. Planned
+// moves of its slot wait for it.
 //
 // # Invariants
 //

@@ -12,9 +12,8 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// carriedBytesMax limits the inputs that move with a match, and also its unsent messages. Together
-// with the largest state, they must fit into one message between nodes.
-const carriedBytesMax = 1 << 20
+// carriedOverhead is the most that a carriedInput or carriedMessage adds to its event and list.
+const carriedOverhead = 24
 
 // carriedInput is a queued input that moves with its match. Returning it to its player's node would
 // lose it if that node has stopped meanwhile.
@@ -60,11 +59,9 @@ func (l *loop) handOver(epoch uint64) ([]byte, error) {
 	l.clock.advanceTo(l.host.Clock.Micros())
 	l.endErr = l.lease.giveUp()
 	l.output.awaitDelivery()
-	state, err := l.steps.handlerState()
+	saved, err := l.save()
 	if err == nil {
-		m := l.snapshot(state)
-		m.addQueues(l)
-		return m.append(nil), nil
+		return l.withInputs(l.withMessages(saved)), nil
 	}
 	if l.rules.Ends {
 		l.log().Error("cannot move the match", "error", err)
@@ -75,34 +72,62 @@ func (l *loop) handOver(epoch uint64) ([]byte, error) {
 		fault.Of(err).Message)
 }
 
-// addQueues takes the loop's queued inputs and held messages. No checkpoint may have those, because
-// it can be resumed more than once.
-func (m *savedMatch) addQueues(l *loop) {
+// withMessages adds the held messages to a savedMatch for the next host. No checkpoint may have
+// them or any inputs, because it can be resumed more than once.
+func (l *loop) withMessages(saved []byte) []byte {
+	// sessionIDBytes is the encoded size of a session's id.
+	const sessionIDBytes = 10
 	if !l.host.slots().AtLevel(detourLevel) {
-		return
+		return saved
 	}
-	m.inputs = l.inbox.takeOldest(carriedBytesMax)
-	room := carriedBytesMax
+	var messages []carriedMessage
+	room := handOverBytesMax - len(saved)
 	for _, held := range l.output.held {
 		// A handler can name the session 0, which has no encoding.
-		to := slices.DeleteFunc(held.to, func(s grid.SessionID) bool { return s == 0 })
+		to := slices.DeleteFunc(slices.Clone(held.to), func(s grid.SessionID) bool { return s == 0 })
 		isForNobody := to != nil && len(to) == 0
 		if held.reply != nil || isForNobody {
 			continue
 		}
 		event := held.event.Append(nil)
-		room -= len(event) + len(to)*sessionBytesMax
+		room -= len(event) + len(to)*sessionIDBytes + carriedOverhead
 		if room < 0 {
-			return
+			l.log().Warn("a moving match has too many unsent messages, so some are dropped")
+			break
 		}
-		m.messages = append(m.messages, carriedMessage{event, to})
+		messages = append(messages, carriedMessage{event, to})
 	}
+	if len(messages) == 0 {
+		return saved
+	}
+	return amend(saved, func(m *savedMatch) { m.messages = messages })
 }
 
-// sessionBytesMax is the encoded size of a session's id.
-const sessionBytesMax = 10
+// withInputs moves the queued inputs into a savedMatch. Any that do not fit stay in the inbox, and
+// so return to their nodes.
+func (l *loop) withInputs(saved []byte) []byte {
+	if !l.host.slots().AtLevel(detourLevel) {
+		return saved
+	}
+	taken := l.inbox.takeOldest(handOverBytesMax - len(saved))
+	if len(taken) == 0 {
+		return saved
+	}
+	return amend(saved, func(m *savedMatch) { m.inputs = taken })
+}
 
-// restoreQueues needs the handler's rules.
+// amend changes a savedMatch that this node has encoded, and keeps the history after it.
+func amend(saved []byte, change func(*savedMatch)) []byte {
+	var m savedMatch
+	in := pack.NewCursor(saved)
+	if m.decode(&in) != nil {
+		return saved // the next host reports the error
+	}
+	change(&m)
+	return append(m.append(nil), in.Rest()...)
+}
+
+// restoreQueues takes over the previous host's inputs and messages.
 func (m *savedMatch) restoreQueues(l *loop) error {
 	var carried inputs
 	for _, in := range m.inputs {
@@ -122,7 +147,9 @@ func (m *savedMatch) restoreQueues(l *loop) error {
 		if len(message.to) == 0 {
 			message.to = nil
 		}
-		l.output.send(e, message.to)
+		l.output.held = append(l.output.held, heldOutput{event: e, to: message.to})
+		// A match that has ended gets no handler to say so, and must still be stored first.
+		l.rules.Durable = true
 	}
 	return nil
 }

@@ -86,3 +86,56 @@ func TestTheNextHostWaitsForEarlierMessages(t *testing.T) {
 		w.wantText(w.said(time.Second), "[second]")
 	})
 }
+
+func TestLastMessagesOfADurableMatchSurviveAMove(t *testing.T) {
+	inWorld(t, func(w *world) {
+		id, ann := w.seatedDealer("dealer durable")
+		w.send(ann, id, "wait")
+		time.Sleep(time.Millisecond)
+		w.send(ann, id, "say winner")
+		w.send(ann, id, "end slowly")
+		time.Sleep(1500 * time.Millisecond) // into the last tick
+		w.lead(2)
+		w.wantText(w.said(5*time.Second), "[winner]")
+	})
+}
+
+// The nodes stop without a chance to hand the match over, or to store it in Close.
+func TestSaveWaitsForAPausedMatch(t *testing.T) {
+	inWorld(t, func(w *world) {
+		id := w.create("saved")
+		ann := w.joined("ann", id)
+		time.Sleep(2 * time.Second)
+		w.lacksLease.Store(true)
+		w.send(ann, id, "last")
+		time.AfterFunc(time.Second, func() { w.lacksLease.Store(false) })
+		w.hosts[1].Save(w.Context(), []uint32{1, 2})
+
+		w.dead.Store(1)
+		w.lead(2)
+		if got, err := w.signal(id, ""); !strings.HasSuffix(got, "count 1") {
+			w.Errorf("the match resumes with %q, %v", got, err)
+		}
+	})
+}
+
+func TestTimersStandStillAfterSave(t *testing.T) {
+	for _, module := range []string{"dealer", "dealer durable"} {
+		inWorld(t, func(w *world) {
+			const downtime = 20 * time.Second
+			id, ann := w.seatedDealer(module)
+			w.hosts[1].Save(w.Context(), []uint32{1, 2})
+			w.lacksLease.Store(true)
+			time.Sleep(downtime)
+
+			w.dead.Store(1)
+			w.lacksLease.Store(false)
+			w.lead(2)
+			w.send(ann, id, "say back")
+			w.wantText(w.said(3*time.Second), "[back]")
+			if passed := time.Duration(w.passed.Load()); passed >= downtime {
+				w.Errorf("%s: %v have passed in the game", module, passed)
+			}
+		})
+	}
+}

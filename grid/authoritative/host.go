@@ -80,7 +80,7 @@ type Host struct {
 		*Sender
 	}
 
-	isStopping atomic.Bool // Save has been called
+	isDrained atomic.Bool // Save has been called; Close comes later
 
 	// load is the estimated time, in µs per second, that this node spends running matches.
 	load                                  atomic.Int64

@@ -55,6 +55,8 @@ type inbox struct {
 	large  int
 	closed error  // set when the loop ends; all requests then fail with it
 	final  []byte // see loop.final
+	// isFinalTaken means that the next host has got final.
+	isFinalTaken bool
 	// settling means that the checkpoint has the ended match, and that some requests pass closed.
 	settling bool
 	// wakesForInputs is set for a match that would otherwise sleep.
@@ -102,6 +104,7 @@ var errBusy = &fault.Error{Code: fault.ResourceExhausted, Retry: retryDelay,
 func (b *inbox) addRequest(r request) error {
 	b.mu.Lock()
 	if final := b.final; final != nil && r.handsOver {
+		b.isFinalTaken = true
 		b.mu.Unlock()
 		r.done(final, nil)
 		return nil
@@ -153,8 +156,9 @@ func (b *inbox) hasFinal() bool {
 	return b.final != nil
 }
 
-// beginSettling is like close, but keeps the requests that a match serves after its end.
-func (b *inbox) beginSettling() {
+// beginSettling is like close, but keeps the requests that a match serves after its end. It
+// reports whether the next host has got final.
+func (b *inbox) beginSettling() (isFinalTaken bool) {
 	b.mu.Lock()
 	b.closed = errNotFound
 	b.settling = true
@@ -162,6 +166,7 @@ func (b *inbox) beginSettling() {
 	final := b.final
 	b.requests = nil
 	b.final = nil
+	isFinalTaken = b.isFinalTaken
 	var refused []request
 	for _, r := range all {
 		if r.afterEnd != 0 {
@@ -173,7 +178,9 @@ func (b *inbox) beginSettling() {
 	b.mu.Unlock()
 	for _, r := range refused {
 		r.refuse(errNotFound, final)
+		isFinalTaken = isFinalTaken || r.handsOver
 	}
+	return isFinalTaken
 }
 
 // close fails all pending and future requests with the given error.

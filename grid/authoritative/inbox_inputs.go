@@ -222,13 +222,11 @@ func (b *inbox) putBack(early inputs) (dropped uint64) {
 
 // takeOldest removes inputs from the front of the queue, up to a total size.
 func (b *inbox) takeOldest(room int) (taken []carriedInput) {
-	// overhead is the encoded size of the other fields of a carriedInput.
-	const overhead = 20
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	all := b.replace(inputs{})
 	for in, event := range all.all {
-		room -= len(event) + overhead
+		room -= len(event) + carriedOverhead
 		if room >= 0 {
 			taken = append(taken, carriedInput{event, in.arrival.at, in.arrival.from})
 		} else {

@@ -41,6 +41,9 @@ const (
 	// handOverMax is how long the previous host may take to hand over a match. That host may have
 	// to finish a handler call first.
 	handOverMax = 10 * time.Second
+	// handOverBytesMax limits a moving match with its queues, below the size of a message between
+	// nodes.
+	handOverBytesMax = 15 << 20
 	// unreachableMax is how long a match's new host keeps trying to reach the previous host, if
 	// there is no checkpoint. If the match ends during a takeover, the previous host also waits
 	// this long for the new host's request.

@@ -145,6 +145,11 @@ func (o *output) commit() {
 	}
 }
 
+// dropMessages keeps only the held replies.
+func (o *output) dropMessages() {
+	o.held = slices.DeleteFunc(o.held, func(held heldOutput) bool { return held.reply == nil })
+}
+
 // release sends the held output. Given an error, it drops the messages and fails the requests.
 func (o *output) release(err error) {
 	for _, held := range o.held {

@@ -72,11 +72,6 @@ func (l *loop) save() ([]byte, error) {
 
 // encode returns the savedMatch for a state of the handler.
 func (l *loop) encode(state []byte) []byte {
-	m := l.snapshot(state)
-	return m.append(nil)
-}
-
-func (l *loop) snapshot(state []byte) savedMatch {
 	m := savedMatch{tick: l.tick, label: l.record.Label, interval: l.keeper.interval.Microseconds(),
 		state: state, ending: session.Ending{Result: l.result}, code: l.code.current(),
 		callers: l.calls.callers, ends: l.rules.Ends, step: l.steps.current}
@@ -92,11 +87,11 @@ func (l *loop) snapshot(state []byte) savedMatch {
 	if l.rules.Sleeps {
 		m.passed = l.clock.passed
 	}
-	keepsRunning := l.endErr == nil && !l.stopping
+	keepsRunning := l.endErr == nil && !l.stopping && !l.host.isDrained.Load()
 	if l.rules.Sleeps && keepsRunning {
 		m.clockAt = l.clock.at
 	}
-	return m
+	return m.append(nil)
 }
 
 // final returns the savedMatch for a node that has claimed the match just as it ended, and must
@@ -194,7 +189,8 @@ func (l *loop) restore(saved []byte) error {
 	l.calls.restore(m.callers, l.host.Clock.Micros())
 	// Before the check below, because a match that has ended needs its state and step to settle.
 	l.steps.restore(&m, in.Rest())
-	if err := cmp.Or(endErrors[m.ending.Cause], membersErr); err != nil {
+	queuesErr := m.restoreQueues(l)
+	if err := cmp.Or(endErrors[m.ending.Cause], membersErr, queuesErr); err != nil {
 		return err
 	}
 	if err := m.restoreHandler(l); err != nil {
@@ -266,9 +262,9 @@ func (m *savedMatch) restoreHandler(l *loop) error {
 	l.noteChange() // the handler may send messages, which a durable match must hold
 	err := l.code.open()
 	if err == nil {
-		err = m.restoreQueues(l)
-	}
-	if err == nil {
+		if !l.rules.Durable { // other code may have been
+			l.output.release(nil)
+		}
 		m.restoreSeats(l)
 		l.attendance.lacksHeldSeats = len(m.visitors) == 0
 		err = l.handler.Restore(l.tick, l.settings(), m.state)

@@ -69,14 +69,21 @@ func (x *settler) storeEnding() bool {
 	}
 	final := l.steps.encodeWithHistory()
 	// Before storeNow, which can block: a node that takes over meanwhile gets the ending at once.
-	l.inbox.setFinal(final)
+	if isCurrent {
+		l.inbox.setFinal(l.withMessages(final))
+	} else {
+		l.inbox.setFinal(final)
+	}
 	if l.keeper.storeNow(final) != nil {
 		l.inbox.close(errElsewhere)
 		l.lease.awaitHandOver()
 		return false
 	}
-	l.inbox.beginSettling()
+	isHandedOver := l.inbox.beginSettling()
 	l.keeper.unsaved = false
+	if isHandedOver && l.host.slots().AtLevel(detourLevel) {
+		l.output.dropMessages() // the next host has them
+	}
 	if isCurrent {
 		l.output.release(nil)
 	} else {

@@ -156,7 +156,7 @@ func (x *steps) run(s *step) (answer string, err error) {
 		undo()
 		if errors.Is(err, errNotOwner) || !l.lease.waitAsLeader(interruptedDelay) {
 			if len(s.inputs) > 0 { // the checkpoint may not have them yet
-				l.inbox.setFinal(slices.Concat(before, s.history))
+				l.inbox.setFinal(l.withMessages(slices.Concat(before, s.history)))
 			}
 			return "", l.lease.giveUp()
 		}

@@ -114,7 +114,7 @@ func (t *ticker) tickAfterSleep(began int64) (now int64) {
 	return now
 }
 
-// tickEarly runs the next tick now, so that the match does not gain one.
+// tickEarly runs a tick now instead of the next regular one, so that the rate stays the same.
 func (t *ticker) tickEarly() {
 	now := t.l.host.Clock.Micros()
 	t.l.clock.advanceTo(now)

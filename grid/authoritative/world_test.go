@@ -42,6 +42,8 @@ type world struct {
 	pushed journal
 
 	pushDelay      atomic.Int64 // how long a push takes to another node, in ns
+	lacksLease     atomic.Bool
+	passed         atomic.Int64 // the time that dealers have been told of, in ns
 	wasInterrupted atomic.Bool  // the input "falter" has failed once
 }
 
@@ -110,7 +112,8 @@ func (n node) Leader(s grid.Slot) uint32 {
 }
 
 func (n node) Leads(s grid.Slot) (bool, bool) {
-	return n.Leader(s) == n.number, n.Leader(s) == n.number
+	leads := n.Leader(s) == n.number
+	return leads, leads && !n.lacksLease.Load()
 }
 
 func (node) Gateways(_ grid.Slot, _ []byte, out []uint32) []uint32 { return append(out, 2) }

@@ -53,7 +53,7 @@ type attemptRequest struct {
 
 // writeAttempt submits a tournament score and returns the resulting record.
 func writeAttempt(c *Call, q *attemptRequest) (out LeaderboardRecord, err error) {
-	r, err := q.Record.request(q.ID)
+	r, err := q.Record.request(q.ID, c.Caller.Limits)
 	if err != nil {
 		return out, err
 	}

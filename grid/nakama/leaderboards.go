@@ -76,7 +76,7 @@ type writeRecordRequest struct {
 
 // writeRecord submits the caller's score and returns the resulting record.
 func writeRecord(c *Call, q *writeRecordRequest) (out LeaderboardRecord, err error) {
-	r, err := q.Record.request(q.ID)
+	r, err := q.Record.request(q.ID, c.Caller.Limits)
 	if err != nil {
 		return out, err
 	}

@@ -23,13 +23,16 @@ func (operator) Names() []string {
 	return []string{"NO_OVERRIDE", "BEST", "SET", "INCREMENT", "DECREMENT"}
 }
 
-func (s *score) request(board string) (*leaderboard.WriteRequest, error) {
+func (s *score) request(board string, limits *grid.Limits) (*leaderboard.WriteRequest, error) {
 	r := &leaderboard.WriteRequest{Board: board, Score: s.Score, Subscore: s.Subscore}
 	if s.Metadata != "" {
 		if !grid.IsObject([]byte(s.Metadata)) {
 			return nil, invalid("Metadata value must be JSON, if provided.")
 		}
 		r.Metadata = normalizeWithinLimit(s.Metadata)
+		if limits.Check(grid.RecordMetadataBytesBound, len(r.Metadata)) != nil {
+			r.Metadata = s.Metadata // the added spaces must not cost a player the score
+		}
 	}
 	if s.Operator != 0 {
 		r.Override, r.Operator = true, leaderboard.Operator(s.Operator-1)

@@ -3,6 +3,8 @@ package nakama
 import (
 	"strings"
 	"testing"
+
+	"github.com/thronggrid/throng/grid"
 )
 
 func TestNormalize(t *testing.T) {
@@ -18,6 +20,16 @@ func TestNormalize(t *testing.T) {
 	} {
 		if got := normalizeWithinLimit(given); got != want {
 			t.Errorf("%s was written as %s, want %s", given, got, want)
+		}
+	}
+}
+
+func TestFormattingKeepsMetadataWithinTheSetting(t *testing.T) {
+	const sent = `{"a":1,"b":2}`
+	for limit, want := range map[int]string{len(sent): sent, 100: `{"a": 1, "b": 2}`} {
+		r, err := (&score{Metadata: sent}).request("top", &grid.Limits{grid.RecordMetadataBytesBound: limit})
+		if err != nil || r.Metadata != want {
+			t.Errorf("with a limit of %d: got %+v, %v, want %s", limit, r, err, want)
 		}
 	}
 }

@@ -16,8 +16,9 @@ func (x streams) Nodes(s grid.Slot, key []byte, out []uint32) []uint32 {
 	return x.node.gateways(s, key, out)
 }
 
-// gateways appends the nodes that may have members on a stream. While its slot moves, that is every
-// node. A gateway ignores a stream without members, so this is safer than dropping a message.
+// gateways appends the nodes that may have members on a stream. That is every node if the local
+// replica has nothing of the slot, because it may be moving. A gateway ignores a stream without
+// members, so this is safer than dropping a message.
 func (n *Node) gateways(s grid.Slot, key []byte, out []uint32) []uint32 {
 	out, isKnown := n.Shards.Nodes(s, key, out)
 	if isKnown {

@@ -42,9 +42,9 @@ const (
 
 // drain moves the clients to other nodes, and finishes the work that the node has accepted. The
 // tasks in n.background keep running, and are cancelled afterwards.
-func (n *Node) drain(ctx context.Context) {
+func (n *Node) drain(stopping context.Context) {
 	plan := n.stopPlan()
-	ctx, cancel := context.WithTimeout(ctx, plan.work)
+	ctx, cancel := context.WithTimeout(stopping, plan.work)
 	defer cancel()
 	n.finishing.Store(true)
 	var pinned sync.WaitGroup // these matches end first, while their players are still connected
@@ -79,7 +79,7 @@ func (n *Node) drain(ctx context.Context) {
 	}
 	hasPeers := n.clustered && n.Err() == nil
 	if hasPeers { // while it is finishing, so that other stopping nodes keep the shards working
-		n.core.SaveMatches(ctx)
+		n.core.SaveMatches(stopping)
 	}
 	n.finishing.Store(false)
 	if hasPeers {

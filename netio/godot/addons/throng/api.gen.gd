@@ -263,6 +263,8 @@ class AuthoritativeJoinReply:
 	var paced: bool = false
 ## The match answers calls, with the op code -6.
 	var calls: bool = false
+## For a spectator: the match's code, in upper case, without spaces or hyphens.
+	var code: String = ""
 
 	func _read(r: Reader) -> AuthoritativeJoinReply:
 		var n := r.array(3)
@@ -277,7 +279,9 @@ class AuthoritativeJoinReply:
 			paced = r.boolean()
 		if n > 5:
 			calls = r.boolean()
-		r.skip(n - 6)
+		if n > 6:
+			code = r.string()
+		r.skip(n - 7)
 		return self
 
 
@@ -5140,6 +5144,8 @@ class HostedOperations:
 ## How many milliseconds to wait for an absent host; 0 means ten seconds.
 	## [br][param nonce]:
 ## Random; a retry with the same nonce gets the same match. The default is random.
+	## [br][param awaits_guest]:
+## Until it has had a guest, the match waits ten minutes for a lost host, also without a session.
 	func create(
 		limit: int,
 		code: String = "",
@@ -5149,6 +5155,7 @@ class HostedOperations:
 		wait_ms: int = 0,
 		nonce: String = "",
 		cancel: ThrongCancel = null,
+		awaits_guest: bool = false,
 	) -> HostedListing:
 		var w := Writer.new()
 		var n := 1
@@ -5164,6 +5171,8 @@ class HostedOperations:
 			n = 6
 		if nonce:
 			n = 7
+		if awaits_guest:
+			n = 8
 		w.array(n)
 		w.field("limit").number(limit)
 		if n > 1:
@@ -5178,6 +5187,8 @@ class HostedOperations:
 			w.field("wait_ms").number(wait_ms)
 		if n > 6:
 			w.field("nonce").id(nonce if nonce else Ids.new_id())
+		if n > 7:
+			w.field("awaits_guest").boolean(awaits_guest)
 		var reply := HostedListing.new()
 		await _sender.send("hosted.create", 0x2501, Sender.Mode.REPEATABLE, w, reply, "hosted", cancel)
 		return reply
