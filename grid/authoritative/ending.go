@@ -112,6 +112,7 @@ func (x *settler) wasEndStored() bool {
 // farewell returns the change that dismisses the players and spectators of an ended match.
 func (x *settler) farewell() *change {
 	l := x.l
+	l.output.awaitDelivery()
 	mayHaveSpectators := l.rules.MaxSpectators > 0 || l.roster.Spectators() > 0 || l.handler == nil
 	// After an error, the sessions just stay on the unused stream.
 	stream, _ := l.attendance.readStream(mayHaveSpectators)

@@ -7,7 +7,9 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/presence"
 )
 
 func inputOf(c grid.Caller, id grid.ID, data string) []byte {
@@ -135,6 +137,31 @@ func TestTimersStandStillAfterSave(t *testing.T) {
 			w.wantText(w.said(3*time.Second), "[back]")
 			if passed := time.Duration(w.passed.Load()); passed >= downtime {
 				w.Errorf("%s: %v have passed in the game", module, passed)
+			}
+		})
+	}
+}
+
+func TestARemovalWaitsForEarlierMessages(t *testing.T) {
+	for _, removal := range []string{"kick", "end"} {
+		inWorld(t, func(w *world) {
+			const linkDelay = 250 * time.Millisecond
+			id := w.create("saved")
+			ann := w.joined("ann", id)
+			isOnStream := func() bool {
+				page, err := call.Do(w.Context(), w.calls, backend, presence.List, &presence.ListRequest{Key: match.Key(id)})
+				return err == nil && len(page.Members) > 0
+			}
+			w.pushDelay.Store(int64(linkDelay))
+			w.send(ann, id, "say bye")
+			w.send(ann, id, removal)
+			w.wantText(w.said(linkDelay-time.Millisecond), "[bye]")
+			if !isOnStream() {
+				w.Errorf("%s: the removal can overtake the message", removal)
+			}
+			time.Sleep(time.Second)
+			if isOnStream() {
+				w.Errorf("%s: the player is not removed", removal)
 			}
 		})
 	}

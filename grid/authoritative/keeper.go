@@ -57,9 +57,14 @@ func (k *keeper) update(now int64) {
 	if storedIsTooOld {
 		c.checkpoint = l.encodeFailure()
 	}
+	var gateways []uint32 // that must have the earlier messages before their players are removed
+	if len(c.leave) > 0 {
+		gateways = slices.Clone(l.output.nodes)
+	}
 	outcome := make(chan error, 1)
 	k.outcome = outcome
 	l.host.done.Go(func() {
+		l.host.awaitPushes(gateways)
 		// The result comes before the notice, so that await does not block the loop.
 		outcome <- l.host.store(c)
 		l.inbox.notify(saved)

@@ -83,19 +83,26 @@ func (o *output) push(kind grid.Kind, appendEvent func([]byte) []byte, to []grid
 	o.effects.Reset()
 }
 
-// awaitDelivery waits until the players' nodes have the match's messages, so that the next host's
-// cannot overtake them. It waits only briefly, because the match stands still meanwhile.
-func (o *output) awaitDelivery() {
-	h := o.l.host
+// awaitDelivery waits until the players' nodes have the match's messages. The next host's messages
+// or a player's removal take other routes, and could otherwise overtake them.
+func (o *output) awaitDelivery() { o.l.host.awaitPushes(o.nodes) }
+
+// awaitPushes waits only briefly, so that a node that hangs does not hold up the other players.
+func (h *Host) awaitPushes(nodes []uint32) {
+	delivered := make(chan struct{}, len(nodes))
+	pending := 0
+	for _, node := range nodes {
+		if node != h.Cluster.Self().Node() {
+			pending++
+			h.Cluster.AfterPushes(node, func() { delivered <- struct{}{} })
+		}
+	}
+	if pending == 0 {
+		return
+	}
 	ctx, cancel := context.WithTimeout(h.ctx, readTimeout)
 	defer cancel()
-	isLocal := func(node uint32) bool { return node == h.Cluster.Self().Node() }
-	o.nodes = slices.DeleteFunc(o.nodes, isLocal)
-	delivered := make(chan struct{}, len(o.nodes))
-	for _, node := range o.nodes {
-		h.Cluster.AfterPushes(node, func() { delivered <- struct{}{} })
-	}
-	for range o.nodes {
+	for range pending {
 		select {
 		case <-delivered:
 		case <-ctx.Done():
