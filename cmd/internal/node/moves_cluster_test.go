@@ -267,7 +267,7 @@ func (c *moveCluster) gathered(id grid.ID) error {
 		if n.clients.life.Err() != nil || !n.core.LeadsSlot(grid.SlotOf(key)) {
 			continue
 		}
-		nodes = n.core.Shards.Nodes(grid.SlotOf(key), key, nil)
+		nodes, _ = n.core.Shards.Nodes(grid.SlotOf(key), key, nil)
 		if slices.Equal(nodes, []uint32{n.core.Shards.Origin().Node()}) {
 			return nil
 		}
