@@ -125,7 +125,8 @@ func (d *detours) follow(slot grid.Slot) {
 	h := d.host
 	ctx, cancel := context.WithTimeout(h.ctx, detourMax)
 	defer cancel()
-	h.awaitSenders(ctx) // the previous host must have the earlier events before it is asked for them
+	// The previous host must have the earlier events before it is asked for them.
+	h.awaitSenders(ctx)
 	for {
 		leader := h.Cluster.Leader(slot)
 		if leader != 0 && d.deliver(ctx, slot, leader) && d.end(slot, leader) {

@@ -83,8 +83,7 @@ func (l *loop) withMessages(saved []byte) []byte {
 	var messages []carriedMessage
 	room := handOverBytesMax - len(saved)
 	for _, held := range l.output.held {
-		// A handler can name the session 0, which has no encoding.
-		to := slices.DeleteFunc(slices.Clone(held.to), func(s grid.SessionID) bool { return s == 0 })
+		to := slices.DeleteFunc(slices.Clone(held.to), isNoSession)
 		isForNobody := to != nil && len(to) == 0
 		if held.reply != nil || isForNobody {
 			continue
@@ -102,6 +101,9 @@ func (l *loop) withMessages(saved []byte) []byte {
 	}
 	return amend(saved, func(m *savedMatch) { m.messages = messages })
 }
+
+// isNoSession reports whether a handler has named the session 0, which has no encoding.
+func isNoSession(s grid.SessionID) bool { return s == 0 }
 
 // withInputs moves the queued inputs into a savedMatch. Any that do not fit stay in the inbox, and
 // so return to their nodes.

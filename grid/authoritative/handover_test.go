@@ -149,7 +149,8 @@ func TestARemovalWaitsForEarlierMessages(t *testing.T) {
 			id := w.create("saved")
 			ann := w.joined("ann", id)
 			isOnStream := func() bool {
-				page, err := call.Do(w.Context(), w.calls, backend, presence.List, &presence.ListRequest{Key: match.Key(id)})
+				request := &presence.ListRequest{Key: match.Key(id)}
+				page, err := call.Do(w.Context(), w.calls, backend, presence.List, request)
 				return err == nil && len(page.Members) > 0
 			}
 			w.pushDelay.Store(int64(linkDelay))
