@@ -1,6 +1,7 @@
 package sdk_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -84,16 +85,21 @@ func goSDKIn(root string) sdk {
 	return sdk{"go", "", build, []string{"env", dir + "/driver"}}
 }
 
-// testMixedPeers has players with the released and the current addon play in one match, with a host of each kind.
+// testMixedPeers has players with the released and the current addon play in one room, with a host of each kind.
+// They cannot share a match without a room, because the released addon elects its own host there.
 func testMixedPeers(t *testing.T, released sdk) {
 	t.Parallel()
 	addr := program.Serve(t, t.TempDir(), "--log-level", "error", "--session-grace", "10m")
 	drivers := []*driver{released.start(t), godot.start(t)}
 	for _, d := range drivers {
-		name := unique()
 		peers := []*player{d.connect(t, addr), drivers[0].connect(t, addr), drivers[1].connect(t, addr)}
+		var room struct{ ID, Code string }
+		program.Must(t, json.Unmarshal([]byte(peers[0].do("op", "hosted.create", `{"limit":3}`)), &room))
 		for i, p := range peers {
-			p.do("join", "named", name, "")
+			if i > 0 {
+				p.do("op", "hosted.find", fmt.Sprintf(`{"code":%q}`, room.Code))
+			}
+			p.do("join", "match", room.ID, "")
 			p.gets(fmt.Sprint(i+1), "peer")
 		}
 		for _, p := range peers {
