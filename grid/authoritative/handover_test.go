@@ -107,6 +107,7 @@ func TestSaveWaitsForAPausedMatch(t *testing.T) {
 	inWorld(t, func(w *world) {
 		id := w.create("saved")
 		ann := w.joined("ann", id)
+		w.send(ann, id, "first") // later inputs go straight to the match's queue
 		time.Sleep(2 * time.Second)
 		w.lacksLease.Store(true)
 		w.send(ann, id, "last")
@@ -115,7 +116,7 @@ func TestSaveWaitsForAPausedMatch(t *testing.T) {
 
 		w.dead.Store(1)
 		w.lead(2)
-		if got, err := w.signal(id, ""); !strings.HasSuffix(got, "count 1") {
+		if got, err := w.signal(id, ""); !strings.HasSuffix(got, "count 2") {
 			w.Errorf("the match resumes with %q, %v", got, err)
 		}
 	})
