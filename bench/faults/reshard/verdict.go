@@ -3,6 +3,7 @@ package reshard
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/netio/client"
@@ -63,11 +64,20 @@ func (b *bench) checkDeliveries() {
 		return
 	}
 	run := phase{from: b.before.from, to: b.after.to}
-	relayed := b.load.Summarise(dueIn(&b.load.Relayed, run))
-	authoritative := b.load.Summarise(dueIn(&b.load.Authoritative, run))
-	b.Check("matches lose none of their players' inputs", relayed.Lost+authoritative.Lost == 0,
-		"%d of %d relayed and %d of %d authoritative deliveries were lost",
-		relayed.Lost, relayed.Samples, authoritative.Lost, authoritative.Samples)
+	all := slices.Concat(dueIn(&b.load.Relayed, run), dueIn(&b.load.Authoritative, run))
+	// A sender that is behind its schedule still has inputs on their way when the load stops.
+	// Another check covers a route that has gone silent.
+	var lost, pending int
+	for _, x := range all {
+		switch {
+		case x.IsPending():
+			pending++
+		case x.Lost:
+			lost++
+		}
+	}
+	b.Check("matches lose none of their players' inputs", lost == 0,
+		"%d of %d deliveries were lost, and %d on their way at the end", lost, len(all), pending)
 }
 
 // reportSpeed leaves out the repetitions, so that every run reports on the same migrations.

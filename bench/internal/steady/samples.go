@@ -26,6 +26,9 @@ type Samples struct {
 	all []Sample
 }
 
+// IsPending reports whether the sample has not ended. It counts as lost until then.
+func (x Sample) IsPending() bool { return x.open }
+
 // begin adds a sample, and returns its index.
 func (s *Samples) begin(due time.Time, slot grid.Slot) int {
 	s.mu.Lock()
