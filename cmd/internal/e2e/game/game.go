@@ -124,11 +124,13 @@ func Fill(t testing.TB, n Node, name string) *Game {
 		for call, text := range reads {
 			g.replies[call] = g.awaitText(t, n, call, text)
 			RenameFields(g.replies[call])
+			if strings.HasPrefix(call, "chat.") {
+				delete(g.replies[call], "change") // a restore skips some revisions
+			}
 		}
 	}
 	for call := range memoryReads {
-		delete(g.replies[call], "first")  // a room's oldest messages may be only in the records
-		delete(g.replies[call], "change") // a restore skips some revisions
+		delete(g.replies[call], "first") // a room's oldest messages may be only in the records
 	}
 	return g
 }
