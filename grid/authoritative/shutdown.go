@@ -21,7 +21,8 @@ import (
 // have received. The nodes are all of the cluster's. If the whole cluster stops, the last call thus
 // stores the last input, while the shards still work.
 func (h *Host) Save(ctx context.Context, nodes []uint32) {
-	h.isDrained.Store(true) // first, so that of two nodes, at least one finds the other drained
+	// Set this first. If two nodes stop together, at least one then finds the other drained.
+	h.isDrained.Store(true)
 	ctx, cancel := context.WithTimeout(ctx, stopMax)
 	defer cancel()
 	h.awaitDetours(ctx)
@@ -109,7 +110,7 @@ func (l *loop) saveForStop() ([]byte, error) {
 	}
 	l.keeper.await() // the update in flight may fail
 	if l.rules.Sleeps {
-		// Its stored time would count the downtime as that of a crash.
+		// With its last checkpoint, the downtime would count against its timers, as in a crash.
 		l.clock.advanceTo(l.host.Clock.Micros())
 		l.keeper.unsaved = true
 	}
