@@ -99,7 +99,8 @@ func (b *Boards) confirmClose(t *grid.Turn, c confirmCloseCommand) (call.BoolRep
 		x = b.rankEntrantsLast(x) // the root's hold, which also does this, may not have arrived yet
 		hasEnded := c.end > 0 && c.end <= c.at
 		if hasEnded && x.part.of != 0 {
-			b.catchUpWithEnd(t, x, c.end)
+			// The last edit may still be on its way. A refusal must not block the callback.
+			_, _ = b.editRules(t, EditRequest{Board: c.key, End: c.end})
 		}
 	}
 	return call.BoolReply{Yes: true}, nil

@@ -12,7 +12,7 @@ import (
 const editLevel = 4
 
 // stripedNotice is how many seconds before a striped tournament's round closes an edit must move
-// that time, so that every stripe hears of it first.
+// that time, so that the stripes normally receive it before the old and the new end.
 const stripedNotice = 60
 
 // Edit corrects a tournament's texts, or moves its end. Its scores stay.
@@ -41,26 +41,8 @@ func prepareEdit(_ *grid.Caller, r EditRequest) (EditRequest, error) {
 	return r, err
 }
 
-func (b *Boards) editRules(t *grid.Turn, r EditRequest) (EditReply, error) {
-	return b.editAt(t, t.Stamp, r)
-}
-
-// catchUpWithEnd gives a stripe the time at which its root has ended the tournament. A stripe
-// refuses an edit that arrives after the new end, because a later edit may have moved that again.
-func (b *Boards) catchUpWithEnd(t *grid.Turn, x *board, end int64) {
-	if x.rules == nil || x.rules.End == end {
-		return
-	}
-	last := end*second - 1
-	isSamePeriod := !x.rules.Ended(end-1) && x.endAfter(last) == x.now.end
-	if isSamePeriod { // a period that has closed cannot get another end
-		// Nor can one whose new end is taken by an import, and that must not block the callback.
-		_, _ = b.editAt(t, last, EditRequest{Board: x.name, End: end})
-	}
-}
-
-// editAt applies an edit as of a logical time in the board's current period.
-func (b *Boards) editAt(t *grid.Turn, stamp int64, r EditRequest) (reply EditReply, _ error) {
+func (b *Boards) editRules(t *grid.Turn, r EditRequest) (reply EditReply, _ error) {
+	stamp := t.Stamp
 	x, found := b.get(r.Board)
 	if !found {
 		return reply, noBoard(r.Board)
@@ -75,6 +57,9 @@ func (b *Boards) editAt(t *grid.Turn, stamp int64, r EditRequest) (reply EditRep
 		lastsToEnd := rules.End == 0 || rules.Start+rules.Duration >= min(rules.End, r.End)
 		if rules.End = r.End; x.schedule == "" && lastsToEnd {
 			rules.Duration = r.End - rules.Start
+		}
+		if x.part.of != 0 && t.FeatureLevel >= stripeEndLevel {
+			return reply, b.moveStripeEnd(t, x, &rules)
 		}
 		if err := x.checkNewEnd(&rules, stamp/second); err != nil {
 			return reply, err
@@ -119,7 +104,12 @@ func (b *Boards) editAt(t *grid.Turn, stamp int64, r EditRequest) (reply EditRep
 			if x.entrants.End == x.now.end {
 				x.entrants.End = end
 			}
-			x.held = x.held.moved(x.now.end, end)
+			x.held = x.held.moved(func(was int64) int64 {
+				if was == x.now.end {
+					return end
+				}
+				return was
+			})
 			x.now.end, x.window = end, x.windowAt(stamp)
 		}
 		b.setTimer(x, due)

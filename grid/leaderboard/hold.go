@@ -48,9 +48,12 @@ func (h *holds) find(end int64) (i int, found bool) {
 		func(o hold, end int64) int { return cmp.Compare(o.end, end) })
 }
 
+// awaitsRoot reports whether a stripe's period may still be open on the root.
+func (h *holds) awaitsRoot(end int64) bool { return h.announced != 0 && end > h.announced }
+
 // keeps reports whether the period with the given end is held.
 func (h *holds) keeps(end int64) bool {
-	if h.announced != 0 && end > h.announced {
+	if h.awaitsRoot(end) {
 		return true
 	}
 	_, found := h.find(end)
@@ -78,13 +81,11 @@ func (h holds) without(r *releaseCommand) holds {
 	return h
 }
 
-// moved returns the holds after the current period's end has changed.
-func (h holds) moved(from, to int64) holds {
+// moved returns the holds after the ends of their periods have changed.
+func (h holds) moved(newEnd func(end int64) int64) holds {
 	h.open = slices.Clone(h.open)
 	for i := range h.open {
-		if h.open[i].end == from {
-			h.open[i].end = to
-		}
+		h.open[i].end = newEnd(h.open[i].end)
 	}
 	slices.SortStableFunc(h.open, func(a, b hold) int { return cmp.Compare(a.end, b.end) })
 	return h

@@ -2,8 +2,11 @@ package leaderboard
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
+
+	"pgregory.net/rapid"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/gridtest"
@@ -130,6 +133,72 @@ func TestStripesTakeALateEnd(t *testing.T) {
 			restored(t, b)
 		}
 	}
+}
+
+// The edits reach the stripes late, and no callback runs. A tournament without stripes shows what must happen.
+func TestStripesFollowLateEdits(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		create := CreateRequest{Board: "b", Tournament: &Rules{Duration: 3600}}
+		create.Schedule = rapid.SampledFrom([]string{"", "*/5 * * * *"}).Draw(t, "schedule")
+		ends := rapid.Map(rapid.Int64Range(2, 20), func(n int64) int64 { return noon + 60*n })
+		if rapid.Bool().Draw(t, "has an end") {
+			create.Tournament.End = ends.Draw(t, "end")
+		}
+		edits := rapid.SliceOfN(ends, 1, 3).Draw(t, "edits")
+		delays := rapid.SliceOfN(rapid.Int64Range(0, 900), len(edits), len(edits)).Draw(t, "delays")
+		isBanned := rapid.Bool().Draw(t, "shadow ban")
+
+		run := func(stripes int) (seen []string) {
+			s := &league{slots: newSlots(), TB: t, stamp: noon * second}
+			s.level = stripeEndLevel
+			create.Stripes = stripes
+			s.send(server, KindCreate, &create)
+			play := func(score int64) {
+				for n := range players {
+					by := playerNumber(n)
+					by.Shadowed = isBanned && n%2 == 0
+					s.stamp++
+					_, err := s.write(&by, KindSubmitAttempt, s.stamp, &WriteRequest{Board: "b", Score: score})
+					seen = append(seen, fault.CodeOf(err).String())
+				}
+			}
+			play(1)
+			for _, end := range edits {
+				s.stamp++
+				if _, err := s.write(&server, KindEdit, s.stamp, &EditRequest{Board: "b", End: end}); err != nil {
+					t.Fatal(err)
+				}
+			}
+			// The outbox keeps its order, so the root's holds wait too.
+			for i, delay := range delays {
+				s.stamp += delay * second
+				s.tick(s.stamp)
+				for left := stripes - 1; left > 0; left-- {
+					at := slices.IndexFunc(s.messages, func(m message) bool { return m.kind == KindEdit })
+					if at < 0 {
+						break
+					}
+					m := s.messages[at]
+					s.messages = slices.Delete(s.messages, at, at+1)
+					if _, err := s.at(m.to).Apply(s.turn(m.to, s.stamp), m.kind, m.body, nil); err != nil {
+						t.Fatalf("edit %d: %v", i, err)
+					}
+				}
+				for _, b := range s.boards {
+					gridtest.Recode(t, Decode, b)
+				}
+			}
+			play(2)
+			s.pass(3600)
+			for end := int64(noon + 60); end <= noon+3600; end += 60 {
+				for _, r := range s.page(end) {
+					seen = append(seen, fmt.Sprint(end-noon, r.Username, r.Score))
+				}
+			}
+			return seen
+		}
+		same(t, "outcomes and records", run(4), run(0), nil, fault.OK)
+	})
 }
 
 func TestEntrantsOfAnOlderRoundRankLast(t *testing.T) {

@@ -43,6 +43,9 @@ func (x *board) hasSealed() bool {
 // maySeal reports whether a past period with the given end may leave memory. Imported periods can
 // lie in the future, and the hidden boards of shadow-banned players are small.
 func (x *board) maySeal(end int64) bool {
+	if x.rules != nil && x.held.awaitsRoot(end) { // a late edit may open it again
+		return false
+	}
 	return (x.now.end == 0 || end < x.now.end) && !isShadow(x.name)
 }
 
