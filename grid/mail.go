@@ -17,7 +17,19 @@ type Mail struct {
 
 // Mailer sends e-mail in the background. Package netio/mail implements it.
 type Mailer interface {
-	// Queue returns at once. Later, the Mailer calls compose and sends its result, unless that is
-	// nil. Queue fails if no way to send is configured, or if too much mail is waiting.
-	Queue(compose func(context.Context) (*Mail, error)) error
+	// Queue returns at once, and ignores an order that it has. It fails if no way to send is
+	// configured, or if too much mail is waiting.
+	Queue(MailOrder) error
+	// Has reports whether the Mailer is still working on an order.
+	Has(order ID) bool
+}
+
+// MailOrder asks a Mailer for one e-mail.
+type MailOrder struct {
+	ID ID
+	// Compose returns the e-mail, or nil if there is none to send.
+	Compose func(context.Context) (*Mail, error)
+	// Done is called once the order must not be tried again. It is not called if the node stops
+	// first, or if Compose fails for another reason than a rate limit.
+	Done func(context.Context) error
 }

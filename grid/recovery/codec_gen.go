@@ -251,3 +251,65 @@ func (Done) Codec() pack.Codec[Done] {
 		},
 	}
 }
+
+// table returns t with the key and the columns of mailRequest.
+func (r mailRequest) table(t record.Table) *record.Table {
+	t.Key = append(t.Key, record.Column{Name: "id", Type: record.TypeUUID})
+	t.Columns = append(t.Columns, record.Column{Name: "expires", Type: record.TypeInt})
+	t.Columns = append(t.Columns, record.Column{Name: "created", Type: record.TypeInt})
+	t.Columns = append(t.Columns, record.Column{Name: "address", Type: record.TypeString})
+	t.Columns = append(t.Columns, record.Column{Name: "user_id", Type: record.TypeUUID})
+	t.Columns = append(t.Columns, record.Column{Name: "language", Type: record.TypeString})
+	t.Columns = append(t.Columns, record.Column{Name: "trusted", Type: record.TypeUint})
+	t.Columns = append(t.Columns, record.Column{Name: "counted", Type: record.TypeUint})
+	return &t
+}
+
+// key returns the key of the row that stores r.
+func (r *mailRequest) key() []record.Value {
+	return []record.Value{
+		record.UUID(r.id),
+	}
+}
+
+// row returns the row that stores r.
+func (r *mailRequest) row() *record.Row {
+	return &record.Row{
+		Key: r.key(),
+		Columns: []record.Value{
+			record.Int(r.expires),
+			record.Int(r.created),
+			record.String(r.address),
+			record.UUID(r.user),
+			record.String(r.language),
+			record.Uint(func() uint64 {
+				if r.trusted {
+					return 1
+				}
+				return 0
+			}()),
+			record.Uint(func() uint64 {
+				if r.counted {
+					return 1
+				}
+				return 0
+			}()),
+		},
+	}
+}
+
+// mailRequestOf decodes a row's key and columns. A nil row gives the zero value.
+func mailRequestOf(row *record.Row) (r mailRequest) {
+	if row == nil {
+		return r
+	}
+	r.id = row.Key[0].UUID()
+	r.expires = row.Columns[0].Int()
+	r.created = row.Columns[1].Int()
+	r.address = row.Columns[2].Text()
+	r.user = row.Columns[3].UUID()
+	r.language = row.Columns[4].Text()
+	r.trusted = row.Columns[5].Uint() == 1
+	r.counted = row.Columns[6].Uint() == 1
+	return r
+}

@@ -109,8 +109,9 @@ func describe(logins []account.Identity) string {
 // issue stores a new code, and returns its e-mail. A rate limit makes it RESOURCE_EXHAUSTED. Staff
 // and backends (trusted) have limits of their own, which an intruder cannot use up.
 func (s *service) issue(
-	ctx context.Context, purpose string, x *account.Account, language string, trusted bool,
+	ctx context.Context, r *mailRequest, x *account.Account,
 ) (*grid.Mail, error) {
+	purpose, language := r.purpose(), r.language
 	m := &grid.Mail{Purpose: purpose, To: x.Email(), Code: newCode(s.Calls.Random),
 		Minutes: int(CodeLife / time.Minute), User: x.User, Names: x.Names, Language: language}
 	if purpose == ForReset {
@@ -125,7 +126,9 @@ func (s *service) issue(
 		m.Language = found.Users[0].Profile.Language
 	}
 	now, life, limits := s.Clock.Micros(), CodeLife.Microseconds(), limitIDs(purpose, x)
-	if trusted {
+	if r.counted {
+		limits = nil
+	} else if r.trusted {
 		limits = limitIDs("trusted "+purpose, x)
 	}
 	limited := false
@@ -139,6 +142,9 @@ func (s *service) issue(
 		}
 		for i := 0; i < len(entries) && err == nil && !limited; i++ {
 			err = tx.Put(table, entries[i].row())
+		}
+		if err == nil && !limited && r.isStored() {
+			err = markCounted(tx, r.id)
 		}
 		return err
 	})

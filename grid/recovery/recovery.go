@@ -13,9 +13,12 @@
 //	I3  An account or address gets at most MailsMax codes at once, and then one per CodeLife,
 //	    for each purpose, and as many again from staff and backends. Further requests are
 //	    dropped. A new code leaves earlier ones valid, so a stranger cannot lock the owner out.
+//	I4  A request for an e-mail is stored before it is answered, until a node has sent the
+//	    e-mail or given up. After a crash, the player may get two e-mails; see requests.go.
 //
 // The table recovery_codes holds hashes and expiry times, of codes and of rate limits. It names
-// neither users nor addresses. Requests fail if the node has no grid.Mailer.
+// neither users nor addresses. The table recovery_mails does, but has no codes and keeps a row for
+// about CodeLife at most. Requests fail if the node has no grid.Mailer.
 package recovery
 
 import (
@@ -82,7 +85,7 @@ var Feature = grid.Feature{
 	Kinds:  0x3600,
 	Scopes: "players",
 	Ops: func(s grid.Services) []grid.Op {
-		r := &service{Services: &s, accounts: account.Client{Calls: s.Calls}}
+		r := newService(&s)
 		return []grid.Op{
 			SendReset.ServedBy(readSendReset, r.sendReset, appendDone),
 			Reset.ServedBy(readReset, r.reset, appendDone),
@@ -91,7 +94,8 @@ var Feature = grid.Feature{
 			Reclaim.ServedBy(readReclaim, r.reclaim, appendReclaimReply),
 		}
 	},
-	Tables: []*record.Table{table},
+	Task:   newTask,
+	Tables: []*record.Table{table, mails},
 	Expire: func(ctx context.Context, s record.Store, now int64) error {
 		return tables.Expire(ctx, s, table, now)
 	},
@@ -172,6 +176,10 @@ type service struct {
 	callers  rate.Buckets
 }
 
+func newService(s *grid.Services) *service {
+	return &service{Services: s, accounts: account.Client{Calls: s.Calls}}
+}
+
 // admit applies the limits that depend only on the caller, so that an error reveals nothing.
 func (s *service) admit(c *grid.Caller) error {
 	if c.Server {
@@ -202,18 +210,13 @@ func (s *service) owner(ctx context.Context, address string) (*account.Account, 
 	return x, err
 }
 
-func (s *service) sendReset(_ context.Context, c *grid.Caller, r *SendResetRequest) (Done, error) {
+func (s *service) sendReset(
+	ctx context.Context, c *grid.Caller, r *SendResetRequest,
+) (Done, error) {
 	if _, err := account.NewIdentity(account.Email, r.Email); err != nil {
 		return Done{}, err
 	}
-	trusted := c.Server && !c.Script
-	return Done{}, s.queue(c, r.Language, func(ctx context.Context) (*grid.Mail, error) {
-		x, err := s.owner(ctx, r.Email)
-		if err != nil || x.Email() == "" {
-			return nil, err
-		}
-		return s.issue(ctx, ForReset, x, r.Language, trusted)
-	})
+	return Done{}, s.queue(ctx, c, &mailRequest{address: r.Email, language: r.Language})
 }
 
 func (s *service) sendVerification(
@@ -225,23 +228,20 @@ func (s *service) sendVerification(
 	} else if x.Email() == "" {
 		return Done{}, fault.New(fault.FailedPrecondition, "The account has no e-mail address.")
 	}
-	trusted := c.Server && !c.Script
-	return Done{}, s.queue(c, r.Language, func(ctx context.Context) (*grid.Mail, error) {
-		return s.issue(ctx, ForVerify, x, r.Language, trusted)
-	})
+	return Done{}, s.queue(ctx, c, &mailRequest{user: x.User, language: r.Language})
 }
 
-func (s *service) queue(
-	c *grid.Caller, language string, compose func(context.Context) (*grid.Mail, error),
-) error {
+// queue checks a request for an e-mail, completes it and hands it over.
+func (s *service) queue(ctx context.Context, c *grid.Caller, r *mailRequest) error {
 	if _, none := s.Records.(record.None); none {
 		return record.ErrNone
 	} else if s.Mailer == nil {
 		return errNoMail
-	} else if err := cmp.Or(grid.CheckText("language", language), s.admit(c)); err != nil {
+	} else if err := cmp.Or(grid.CheckText("language", r.language), s.admit(c)); err != nil {
 		return err
 	}
-	return s.Mailer.Queue(compose)
+	r.trusted = c.Server && !c.Script
+	return s.accept(ctx, r)
 }
 
 // accountOf returns the account that a request is about.

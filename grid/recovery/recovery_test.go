@@ -1,9 +1,9 @@
 package recovery_test
 
 import (
-	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -29,21 +29,42 @@ type world struct {
 	records  record.Store
 	mails    []*grid.Mail
 	now      int64
+
+	services *grid.Services
+	refusal  error // of Queue
+	hangs    bool  // orders stay in queued
+	queued   []grid.MailOrder
 }
 
 func newWorld(t *testing.T) *world {
 	w := &world{T: t, Shards: slottest.New()}
 	w.wait(1e6 * time.Minute)
-	w.calls = w.Client(w.Timed, func(s *grid.Services) { s.Mailer, w.records = w, s.Records })
+	w.calls = w.Client(w.Timed, func(s *grid.Services) {
+		s.Mailer = w
+		w.records = s.Records
+		w.services = s
+	})
+	w.services.Calls = w.calls
 	w.accounts.Calls = w.calls
 	return w
 }
 
-func (w *world) Queue(compose func(context.Context) (*grid.Mail, error)) error {
-	if m, err := compose(w.Context()); m != nil && err == nil {
+func (w *world) Queue(o grid.MailOrder) error {
+	if w.refusal != nil {
+		return w.refusal
+	}
+	if w.hangs {
+		w.queued = append(w.queued, o)
+		return nil
+	}
+	if m, err := o.Compose(w.Context()); m != nil && err == nil {
 		w.mails = append(w.mails, m)
 	}
-	return nil
+	return o.Done(w.Context())
+}
+
+func (w *world) Has(id grid.ID) bool {
+	return slices.ContainsFunc(w.queued, func(o grid.MailOrder) bool { return o.ID == id })
 }
 
 func (w *world) wait(d time.Duration) {
@@ -66,11 +87,13 @@ func (w *world) reset(address, code string) error {
 }
 
 func (w *world) rows() (n int) {
-	slottest.Must(w.T, w.records.View(w.Context(), func(v record.Reader) error {
-		page, err := v.Scan(recovery.Feature.Tables[0], record.Range{Limit: 100})
-		n = len(page.Rows)
-		return err
-	}))
+	for _, table := range recovery.Feature.Tables {
+		slottest.Must(w.T, w.records.View(w.Context(), func(v record.Reader) error {
+			page, err := v.Scan(table, record.Range{Limit: 100})
+			n += len(page.Rows)
+			return err
+		}))
+	}
 	return n
 }
 
@@ -234,4 +257,62 @@ func TestAnIntruderCannotUseUpTheCodesOfStaff(t *testing.T) {
 	}
 	w.send("ann@example.com")
 	slottest.Equal(t, len(w.mails), recovery.MailsMax+1)
+}
+
+// patrol lets time pass, and then does the task's work once.
+func (w *world) patrol(d time.Duration) {
+	w.wait(d)
+	slottest.Must(w.T, recovery.Patrol(w.Context(), w.services))
+}
+
+func (w *world) requestReset(address string) error {
+	_, err := call.Do(w.Context(), w.calls, grid.Caller{Server: true}, recovery.SendReset,
+		&recovery.SendResetRequest{Email: address, Language: "de"})
+	return err
+}
+
+func TestMailsSurviveACrash(t *testing.T) {
+	w := newWorld(t)
+	ann := slottest.SignUp(t, w.calls, "ann")
+	for range recovery.MailsMax - 1 {
+		w.send("ann@example.com")
+	}
+	w.mails = nil
+	w.hangs = true
+	slottest.Must(t, w.requestReset("ann@example.com"))
+	slottest.Must(t, w.requestReset("nobody@example.com"))
+	_, err := call.Do(t.Context(), w.calls, ann, recovery.SendVerification, new(recovery.SendVerificationRequest))
+	slottest.Must(t, err)
+	_, err = w.queued[0].Compose(t.Context()) // this code reaches the limit, and is lost
+	slottest.Must(t, err)
+	for range 20 {
+		w.patrol(5 * time.Second)
+	}
+	slottest.Equal(t, len(w.queued), 3)
+
+	w.queued = nil // the crash
+	w.hangs = false
+	w.patrol(5 * time.Second)
+	slottest.Equal(t, len(w.mails), 0) // the other node may still be alive
+	w.patrol(30 * time.Second)
+	w.patrol(time.Minute)
+	slottest.Equal(t, len(w.mails), 2)
+	slices.SortFunc(w.mails, func(a, b *grid.Mail) int { return strings.Compare(a.Purpose, b.Purpose) })
+	slottest.Equal(t, w.mails[0].Language+w.mails[1].Purpose, "de"+recovery.ForVerify)
+	slottest.Must(t, w.reset("ann@example.com", w.mails[0].Code))
+}
+
+func TestRefusedAndOldRequestsAreDeleted(t *testing.T) {
+	w := newWorld(t)
+	slottest.SignUp(t, w.calls, "ann")
+	w.refusal = fault.New(fault.Unavailable, "the queue is full")
+	slottest.Equal(t, fault.CodeOf(w.requestReset("ann@example.com")), fault.Unavailable)
+	slottest.Equal(t, w.rows(), 0)
+
+	w.refusal = nil
+	w.hangs = true
+	slottest.Must(t, w.requestReset("ann@example.com"))
+	w.queued = nil
+	w.patrol(recovery.CodeLife)
+	slottest.Equal(t, w.rows()+len(w.queued), 0)
 }

@@ -18,6 +18,7 @@ type (
 
 // delivery is an e-mail and the state of its retries.
 type delivery struct {
+	order     *grid.MailOrder
 	mail      *grid.Mail
 	until     time.Time
 	pause     time.Duration // before the last retry; 0 during the first attempt
@@ -25,13 +26,16 @@ type delivery struct {
 	err       error // of the last attempt
 }
 
-// attempt tries to send an e-mail, and reports whether it has scheduled a retry.
+// attempt tries to send an e-mail, and reports whether it is left for a retry.
 func (m *Mailer) attempt(ctx context.Context, d *delivery) (again bool) {
 	first := d.pause == 0
 	if first || time.Now().Before(d.until) {
 		if d.err = m.send(ctx, d.mail); d.err == nil {
 			m.sent.Add(1)
 			return false
+		}
+		if ctx.Err() != nil { // the node is stopping, and the order stays for the next one
+			return true
 		}
 		if again = errors.As(d.err, new(temporary)); errors.As(d.err, new(uncertain)) {
 			d.uncertain++
@@ -54,7 +58,6 @@ func (m *Mailer) admit(d *delivery) bool {
 		m.deferred.Add(-1)
 		return false
 	}
-	m.pending.Add(1)
 	m.log.Warn("sending an e-mail failed, and is retried", "user", d.mail.User, "error", d.err)
 	return true
 }

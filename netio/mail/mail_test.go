@@ -96,8 +96,8 @@ func TestFailures(t *testing.T) {
 		t.Errorf("the retry gives %v", err)
 	}
 	var err error
-	for range WaitingMax + 1 {
-		err = m.Queue(func(context.Context) (*grid.Mail, error) { return nil, nil })
+	for i := range WaitingMax + 1 {
+		err = m.Queue(grid.MailOrder{ID: grid.ID{byte(i), byte(i >> 8)}})
 	}
 	if fault.CodeOf(err) != fault.Unavailable {
 		t.Errorf("a full queue gives %v", err)
@@ -186,13 +186,62 @@ func start(t *testing.T, game Sender, s *SMTP, recipients ...string) *Mailer {
 	templates, _ := load(t, map[string]string{"reset.en.txt": "a\n{{if ne .To `odd`}}{{.Code}}{{end}}"})
 	m := New(func() Sender { return game }, slog.New(slog.DiscardHandler))
 	m.Configure(&Settings{s, templates})
-	for _, to := range recipients {
-		_ = m.Queue(func(context.Context) (*grid.Mail, error) {
-			return &grid.Mail{Purpose: "reset", To: to, Code: "42", Minutes: 60}, nil
-		})
+	for i, to := range recipients {
+		_ = m.Queue(orderFor(to, grid.ID{byte(i)}))
 	}
 	go m.Run(t.Context())
 	return m
+}
+
+func orderFor(to string, id grid.ID) grid.MailOrder {
+	return grid.MailOrder{ID: id, Done: func(context.Context) error { return nil },
+		Compose: func(context.Context) (*grid.Mail, error) {
+			return &grid.Mail{Purpose: "reset", To: to, Code: "42", Minutes: 60}, nil
+		}}
+}
+
+func TestOnlyFinishedOrdersAreDone(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		templates, _ := LoadTemplates("")
+		m := New(func() Sender {
+			return func(ctx context.Context, l *Letter) error {
+				switch l.To {
+				case "deferred":
+					return fault.New(fault.Unavailable, "throttled")
+				case "interrupted":
+					<-ctx.Done()
+				}
+				return ctx.Err()
+			}
+		}, slog.New(slog.DiscardHandler))
+		m.Configure(&Settings{Templates: templates})
+		done := make(chan string, 10)
+		for i, to := range []string{"sent", "deferred", "interrupted", "no code"} {
+			o := orderFor(to, grid.ID{byte(i)})
+			o.Done = func(context.Context) error {
+				done <- to
+				return nil
+			}
+			if to == "no code" {
+				o.Compose = func(context.Context) (*grid.Mail, error) { return nil, errors.New("no database") }
+			}
+			_ = m.Queue(o)
+			_ = m.Queue(o)
+		}
+		ctx, stop := context.WithCancel(t.Context())
+		go m.Run(ctx)
+		synctest.Wait()
+		for i, want := range []bool{false, true, true, false} {
+			if m.Has(grid.ID{byte(i)}) != want {
+				t.Errorf("has order %d: want %v", i, want)
+			}
+		}
+		stop()
+		synctest.Wait()
+		if len(done) != 1 || <-done != "sent" {
+			t.Error("only the sent order must be done, and only once")
+		}
+	})
 }
 
 func TestRetriesWhileTheCodeIsUseful(t *testing.T) {

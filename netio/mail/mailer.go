@@ -3,8 +3,8 @@
 //
 // Requests only queue an e-mail, so a mail server that hangs delays none of them. A few workers
 // make the first attempts. Retries are made one at a time, so that they neither delay new e-mails
-// nor add to a provider's throttling. The queues are in memory: if a node stops, its players must
-// ask for a code again. A Mailer is safe for concurrent use.
+// nor add to a provider's throttling. The queues are in memory, and package recovery queues the
+// unfinished orders again after a crash. A Mailer is safe for concurrent use.
 package mail
 
 import (
@@ -57,7 +57,8 @@ type Mailer struct {
 	log         *slog.Logger
 	game        func() Sender
 	settings    atomic.Pointer[Settings]
-	queue       chan func(context.Context) (*grid.Mail, error)
+	queue       chan grid.MailOrder
+	orders      sync.Map       // has the id of each order that is queued, being sent or deferred
 	due         chan *delivery // has room for all deferred e-mails
 	connections chan struct{}  // a semaphore
 
@@ -69,7 +70,7 @@ type Mailer struct {
 func New(game func() Sender, log *slog.Logger) *Mailer {
 	return &Mailer{log: log, game: game, due: make(chan *delivery, DeferredMax),
 		connections: make(chan struct{}, connectionsMax),
-		queue:       make(chan func(context.Context) (*grid.Mail, error), WaitingMax)}
+		queue:       make(chan grid.MailOrder, WaitingMax)}
 }
 
 // Configure replaces the settings.
@@ -97,17 +98,42 @@ var (
 )
 
 // Queue implements grid.Mailer.
-func (m *Mailer) Queue(compose func(context.Context) (*grid.Mail, error)) error {
+func (m *Mailer) Queue(o grid.MailOrder) error {
 	if m.game() == nil && m.settings.Load().SMTP == nil {
 		return errUnset
 	}
+	if _, has := m.orders.LoadOrStore(o.ID, nil); has {
+		return nil
+	}
 	m.pending.Add(1)
 	select {
-	case m.queue <- compose:
+	case m.queue <- o:
 		return nil
 	default:
-		m.pending.Add(-1)
+		m.forget(&o)
 		return errBusy
+	}
+}
+
+// Has implements grid.Mailer.
+func (m *Mailer) Has(order grid.ID) bool {
+	_, has := m.orders.Load(order)
+	return has
+}
+
+// forget drops an order, which may then be queued again.
+func (m *Mailer) forget(o *grid.MailOrder) {
+	m.orders.Delete(o.ID)
+	m.pending.Add(-1)
+}
+
+// finish ends an order for good.
+func (m *Mailer) finish(ctx context.Context, o *grid.MailOrder) {
+	defer m.forget(o)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	if err := o.Done(ctx); err != nil {
+		m.log.Warn("an e-mail may be sent again, because its request was not deleted", "error", err)
 	}
 }
 
@@ -118,9 +144,8 @@ func (m *Mailer) Run(ctx context.Context) {
 		running.Go(func() {
 			for {
 				select {
-				case compose := <-m.queue:
-					m.handle(ctx, compose)
-					m.pending.Add(-1)
+				case o := <-m.queue:
+					m.handle(ctx, &o)
 				case <-ctx.Done():
 					return
 				}
@@ -132,7 +157,7 @@ func (m *Mailer) Run(ctx context.Context) {
 		case d := <-m.due:
 			if !m.attempt(ctx, d) {
 				m.deferred.Add(-1)
-				m.pending.Add(-1)
+				m.finish(ctx, d.order)
 			}
 		case <-ctx.Done():
 		}
@@ -148,19 +173,24 @@ func (m *Mailer) Drain(ctx context.Context) {
 	}
 }
 
-func (m *Mailer) handle(ctx context.Context, compose func(context.Context) (*grid.Mail, error)) {
+func (m *Mailer) handle(ctx context.Context, o *grid.MailOrder) {
 	composing, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	mail, err := compose(composing)
+	mail, err := o.Compose(composing)
 	switch {
 	case mail != nil && fault.CodeOf(err) == fault.ResourceExhausted:
 		m.limited.Add(1)
 	case err != nil:
 		m.failed.Add(1)
-		m.log.Error("an e-mail was not sent, because its code could not be stored", "error", err)
-	case mail == nil:
-	default:
+		m.log.Error("an e-mail is delayed, because its code could not be stored", "error", err)
+		m.forget(o)
+		return
+	case mail != nil:
 		life := time.Duration(mail.Minutes) * time.Minute
-		m.attempt(ctx, &delivery{mail: mail, until: time.Now().Add(life - usefulFor)})
+		d := &delivery{order: o, mail: mail, until: time.Now().Add(life - usefulFor)}
+		if m.attempt(ctx, d) {
+			return
+		}
 	}
+	m.finish(ctx, o)
 }

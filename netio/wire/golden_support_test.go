@@ -17,10 +17,12 @@ import (
 // mailbox holds the latest e-mail.
 type mailbox struct{ *grid.Mail }
 
-func (m *mailbox) Queue(compose func(context.Context) (*grid.Mail, error)) (err error) {
-	m.Mail, err = compose(context.Background())
+func (m *mailbox) Queue(o grid.MailOrder) (err error) {
+	m.Mail, err = o.Compose(context.Background())
 	return err
 }
+
+func (*mailbox) Has(grid.ID) bool { return false }
 
 // supportVectors returns the test vectors for recovery, reports, mutes, notes and gifts.
 func supportVectors(w *world) goldens {

@@ -38,7 +38,8 @@ var (
 	// tableUse matches a record table in a statement. The store's own tables have unquoted names.
 	tableUse = regexp.MustCompile(`(?i)(?:FROM|JOIN|INTO|UPDATE|COPY) "(\w+)"`)
 	// backgroundUse matches the uses of tables for which no request waits.
-	backgroundUse = regexp.MustCompile(`"(outbox|iap_(tasks|marks)|checkpoint\w*|chat_\w+)"|FROM "iap_unacknowledged"`)
+	backgroundUse = regexp.MustCompile(`"(outbox|iap_(tasks|marks)|checkpoint\w*|chat_\w+)"|` +
+		`FROM "(iap_unacknowledged|recovery_mails)"`)
 )
 
 func tablesOf(statements ...string) (tables []string) {

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/thronggrid/throng/bench/process"
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/cmd/internal/config"
 	"github.com/thronggrid/throng/cmd/internal/e2e/admintest"
@@ -86,6 +87,35 @@ func TestPasswordReset(t *testing.T) {
 	}
 	for _, name := range []string{"report.sent", "recovery.verify", "gift.send"} {
 		expect(t, builtIn(t, app(n), name, "{}")[:2], "40")
+	}
+}
+
+// TestMailSurvivesACrash kills a node whose mail server hangs, and waits for the request's lease to expire.
+func TestMailSurvivesACrash(t *testing.T) {
+	t.Parallel()
+	silent, err := net.Listen("tcp", "127.0.0.1:0")
+	program.Must(t, err)
+	defer silent.Close()
+	dir, smtp := t.TempDir(), mailtest.Start(t, "smtp")
+	addr := program.FreeAddr(t)
+	args := program.ServeArgs(dir, "--client-addr", addr, "--mail-from", "a@example.com",
+		"--smtp-url", "smtp://"+silent.Addr().String())
+	first, _, err := process.StartServer(t.Context(), process.Command{Name: program.Path(t), Args: args})
+	program.Must(t, err)
+	t.Cleanup(first.Kill)
+	expect(t, program.API(addr, "").Do(t, http.MethodPost, "/v2/account/authenticate/email",
+		`{"email":"ann@example.com","password":"old password"}`).Status, 200)
+	expect(t, builtIn(t, program.API(addr, ""), "recovery.send_reset", `{"email":"ann@example.com"}`), "200 {}")
+	first.Kill()
+
+	addr, _ = program.Start(t, dir, "--mail-from", "a@example.com", "--smtp-url", smtp.URL,
+		"--smtp-password-file", smtp.PasswordFile, "--smtp-ca-file", smtp.CAFile)
+	select {
+	case m := <-smtp.Messages:
+		expect(t, builtIn(t, program.API(addr, ""), "recovery.reset",
+			`{"email":"ann@example.com","code":%q,"password":"new password"}`, codeInMail.FindString(m.Body)), "200 {}")
+	case <-time.After(2 * time.Minute):
+		t.Fatal("the e-mail was lost")
 	}
 }
 
