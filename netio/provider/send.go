@@ -14,12 +14,13 @@ import (
 	"time"
 )
 
-// Request is a request to a provider. It is a POST if it has a form or JSON, and otherwise a GET.
+// Request is a request to a provider. It is a POST if it has a body, and otherwise a GET.
 type Request struct {
 	URL           string
 	Authorization string // the value of that header; optional
 	Form          url.Values
 	JSON          string
+	OCSP          []byte // a request for a certificate's status
 }
 
 // Reply is a provider's response.
@@ -64,6 +65,9 @@ func (q Request) build(ctx context.Context) (*http.Request, error) {
 	body, contentType := q.JSON, "application/json; charset=UTF-8"
 	if q.Form != nil {
 		body, contentType = q.Form.Encode(), "application/x-www-form-urlencoded"
+	}
+	if q.OCSP != nil {
+		body, contentType = string(q.OCSP), "application/ocsp-request"
 	}
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, q.URL, strings.NewReader(body))
 	if err != nil {

@@ -106,22 +106,27 @@ func (s session) openAppleJWS(jws string, v any) (json.RawMessage, error) {
 	if signed := claims.SignedDate.micros(); signed != 0 && signed < at.UnixMicro() {
 		at = time.UnixMicro(signed)
 	}
-	key, err := appleSigningKey(header.X5c, s.AppleRoots, at)
+	chain, err := verifyAppleChain(header.X5c, s.AppleRoots, at)
 	if err != nil {
 		return nil, err
 	}
 	signature := provider.Base64(parts[2])
-	if jwt.SigningMethodES256.Verify(parts[0]+"."+parts[1], signature, key) != nil {
+	if jwt.SigningMethodES256.Verify(parts[0]+"."+parts[1], signature, chain[0].PublicKey) != nil {
 		return nil, errSignature
+	}
+	if err := s.checkRevocation(chain); err != nil {
+		return nil, err
 	}
 	return payload, nil
 }
 
 var errSignature = purchase.Refusal("The signature does not match.")
 
-// appleSigningKey verifies a chain of DER certificates and returns the public key of the first. The
-// chain's own root is ignored. If roots is nil, Apple's root is used.
-func appleSigningKey(chain [][]byte, roots *x509.CertPool, at time.Time) (any, error) {
+// verifyAppleChain verifies a chain of DER certificates, and returns it with the trusted root in
+// place of its own. If roots is nil, Apple's root is used.
+func verifyAppleChain(
+	chain [][]byte, roots *x509.CertPool, at time.Time,
+) ([]*x509.Certificate, error) {
 	if len(chain) != 3 {
 		return nil, purchase.Refusal("The certificate chain must have three certificates.")
 	}
@@ -137,7 +142,8 @@ func appleSigningKey(chain [][]byte, roots *x509.CertPool, at time.Time) (any, e
 	// Verify the issuer first, so that no time is spent on a huge key that the client made up.
 	options := x509.VerifyOptions{Roots: roots, CurrentTime: at,
 		KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}}
-	if _, err = issuer.Verify(options); err == nil {
+	toRoot, err := issuer.Verify(options)
+	if err == nil {
 		options.Roots = x509.NewCertPool()
 		options.Roots.AddCert(issuer)
 		_, err = leaf.Verify(options)
@@ -151,5 +157,5 @@ func appleSigningKey(chain [][]byte, roots *x509.CertPool, at time.Time) (any, e
 			return nil, purchase.Refusal("A certificate's purpose is not App Store signing.")
 		}
 	}
-	return leaf.PublicKey, nil
+	return append([]*x509.Certificate{leaf}, toRoot[0]...), nil
 }

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/crypto/ocsp"
+
 	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/netio/purchase/storetest"
 )
@@ -30,7 +32,7 @@ func TestAppleVectors(t *testing.T) {
 		roots.AddCert(root)
 	}
 	chain := func(roots *x509.CertPool, year int, leaf, issuer string) error {
-		_, err := appleSigningKey([][]byte{der[leaf], der[issuer], nil}, roots,
+		_, err := verifyAppleChain([][]byte{der[leaf], der[issuer], nil}, roots,
 			time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC))
 		return err
 	}
@@ -73,6 +75,57 @@ func TestAppleTransactions(t *testing.T) {
 	}
 	w.want(w.subscribe(purchase.Apple, w.Transaction("3")), "Purchase Receipt.")
 	w.want(w.validate(purchase.Receipt{User: bob, Data: w.Transaction("1")}), "user=2 seen=true")
+}
+
+// expireRevocations makes the next receipt ask the responders again.
+func (w *world) expireRevocations() {
+	for _, r := range w.stores.revocations.byCert {
+		r.next = time.Time{}
+	}
+}
+
+func TestRevokedCertificatesAreRefused(t *testing.T) {
+	for at := range 2 {
+		w, responder := newWorld(t), fmt.Sprint(storetest.AppleOCSP, at)
+		w.want(w.buy(purchase.Apple, w.Transaction("1")), "1 gems")
+		w.want(w.buy(purchase.Apple, w.Transaction("2")), "2 gems")
+		w.want(fmt.Sprint(w.Requests(responder), " request"), "1 request")
+
+		w.Set(responder, w.OCSP(at, ocsp.Revoked, at+1))
+		w.expireRevocations()
+		w.want(w.buy(purchase.Apple, w.Transaction("3", object{"signedDate": days(-9)})), "has revoked")
+		w.want(w.post(appleHook, w.Notification("REFUND", w.Transaction("1"))), "400 nothing")
+
+		w.Set(responder, 503)
+		w.expireRevocations()
+		w.want(w.buy(purchase.Apple, w.Transaction("3")), "has revoked")
+	}
+}
+
+func TestPurchasesOutlastTheResponder(t *testing.T) {
+	w, responder := newWorld(t), storetest.AppleOCSP+"0"
+	hangs := func() any {
+		<-t.Context().Done()
+		return 503
+	}
+	for cause, response := range map[string]any{
+		"HTTP status 503": 503, "HTTP status 404": nil, "is invalid": "junk", "timed out": hangs,
+		"does not know": w.OCSP(0, ocsp.Unknown, 1), "another purpose": w.OCSP(0, ocsp.Revoked, 0),
+		"bad OCSP signature": w.OCSP(0, ocsp.Revoked, 2),
+	} {
+		w.restart()
+		w.Set(responder, response)
+		before := w.Requests(responder)
+		for range 2 {
+			w.want(w.buy(purchase.Apple, w.Transaction("1")), "1 gems")
+		}
+		if !strings.Contains(w.logged, cause) || w.Requests(responder) != before+1 {
+			t.Errorf("%s: %d requests, and the log %s", cause, w.Requests(responder)-before, w.logged)
+		}
+	}
+	w.Set(responder, w.OCSP(0, ocsp.Revoked, 1))
+	w.expireRevocations()
+	w.want(w.buy(purchase.Apple, w.Transaction("2")), "has revoked")
 }
 
 func TestSandbox(t *testing.T) {

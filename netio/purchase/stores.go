@@ -37,6 +37,8 @@ type Stores struct {
 	tokens   tokenCache
 	voided   atomic.Pointer[voidedList]
 
+	revocations revocations
+
 	backlog   *purchase.Backlog
 	callbacks Callbacks
 	providers func() purchase.Providers

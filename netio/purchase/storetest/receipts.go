@@ -16,12 +16,13 @@ import (
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
+	"golang.org/x/crypto/ocsp"
 )
 
 // Chain is a certificate chain like the App Store's, valid from a year ago for two years.
 type Chain struct {
-	der [3][]byte // the signing certificate first
-	key *ecdsa.PrivateKey
+	der  [3][]byte // the signing certificate first
+	keys [3]*ecdsa.PrivateKey
 }
 
 // NewChain generates a chain with a new root.
@@ -34,13 +35,30 @@ func NewChain() *Chain {
 			NotBefore: time.Now().AddDate(-1, 0, 0), NotAfter: time.Now().AddDate(1, 0, 0),
 			IsCA: i < 2, BasicConstraintsValid: true, ExtraExtensions: []pkix.Extension{
 				{Id: []int{1, 2, 840, 113635, 100, 6, purpose, 1}, Value: []byte{5, 0}}}}
+		at := 2 - i
+		c.keys[at] = key
 		if i == 0 {
-			issuer, c.key = cert, key
+			issuer = cert
+		} else {
+			cert.OCSPServer = []string{fmt.Sprint("http://", AppleOCSP, at)}
 		}
-		c.der[2-i] = must(x509.CreateCertificate(rand.Reader, cert, issuer, key.Public(), c.key))
-		issuer, c.key = cert, key
+		signer := c.keys[min(at+1, 2)]
+		c.der[at] = must(x509.CreateCertificate(rand.Reader, cert, issuer, key.Public(), signer))
+		issuer = cert
 	}
 	return c
+}
+
+// OCSP returns a response with a status, such as ocsp.Revoked, about the certificate at a position
+// in the chain. A valid one is signed by the next certificate.
+func (c *Chain) OCSP(at, status, signedBy int) string {
+	cert := func(i int) *x509.Certificate { return must(x509.ParseCertificate(c.der[i])) }
+	r := ocsp.Response{Status: status, SerialNumber: cert(at).SerialNumber, ThisUpdate: time.Now(),
+		RevokedAt: time.Now(), Certificate: cert(signedBy)}
+	if signedBy == at+1 {
+		r.Certificate = nil
+	}
+	return string(must(ocsp.CreateResponse(cert(at+1), cert(signedBy), r, c.keys[signedBy])))
 }
 
 // Root returns the root certificate in PEM format.
@@ -62,7 +80,7 @@ func (c *Chain) Sign(payload Object) string {
 	token := jwt.NewWithClaims(jwt.SigningMethodES256,
 		jwt.MapClaims(With(Object{"signedDate": time.Now().UnixMilli()}, payload)))
 	token.Header["x5c"] = c.der
-	return must(token.SignedString(c.key))
+	return must(token.SignedString(c.keys[0]))
 }
 
 // Transaction returns a StoreKit 2 transaction for the product "gems".

@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/golang-jwt/jwt/v5"
+	"golang.org/x/crypto/ocsp"
 )
 
 // The app that the mock knows, and its secret at all stores.
@@ -29,6 +30,7 @@ const (
 const (
 	Apple        = "buy.itunes.apple.com/verifyReceipt"
 	AppleSandbox = "sandbox.itunes.apple.com/verifyReceipt"
+	AppleOCSP    = "ocsp.invalid/" // followed by the certificate's position in the Chain
 	Google       = "androidpublisher.googleapis.com/androidpublisher/v3/applications/" + App +
 		"/purchases/"
 	GoogleToken = "oauth2.googleapis.com/token"
@@ -55,6 +57,9 @@ type Server struct {
 func New(t testing.TB) *Server {
 	s := &Server{Key: must(rsa.GenerateKey(nil, 1024)), Chain: NewChain(), token: "hush-token",
 		responses: map[string]any{}, requests: map[string]int{}}
+	for at := range 2 {
+		s.Set(fmt.Sprint(AppleOCSP, at), s.OCSP(at, ocsp.Good, at+1))
+	}
 	server := httptest.NewServer(s)
 	t.Cleanup(server.Close)
 	s.URL = server.URL
