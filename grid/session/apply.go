@@ -252,4 +252,7 @@ func (s *Sessions) EndAll(t *grid.Turn, user grid.ID, why grid.Ending) {
 		own := func(l link) bool { return l.user == user }
 		s.lostSeats, s.endings = s.lostSeats.without(own), s.endings.without(own)
 	}
+	if len(s.unfollows) > 0 {
+		s.unfollows = s.unfollows.without(func(u keptUnfollow) bool { return u.User == user })
+	}
 }

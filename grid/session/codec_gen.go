@@ -555,9 +555,16 @@ func (RequesterRenamed) Codec() pack.Codec[RequesterRenamed] {
 
 // appendMoved appends r to b as a msgpack array.
 func appendMoved(b []byte, r Moved) []byte {
-	b = pack.AppendArray(b, 2)
+	n := 2
+	if r.At != 0 {
+		n = 3
+	}
+	b = pack.AppendArray(b, n)
 	b = grid.AppendStream(b, r.Key)
 	b = pack.AppendBool(b, r.On)
+	if n > 2 {
+		b = pack.AppendInt(b, r.At)
+	}
 	return b
 }
 
@@ -568,6 +575,10 @@ func DecodeMoved(in *pack.Cursor) (r Moved, err error) {
 		return r, err
 	}
 	r.On = in.Bool()
+	if more >= 1 {
+		more -= 1
+		r.At = in.Int()
+	}
 	err = in.End(more)
 	return r, err
 }
@@ -1016,6 +1027,19 @@ func DecodeBoundReply(in *pack.Cursor) (r BoundReply, err error) {
 					if more >= 1 {
 						more -= 1
 						r.MutedUntil = in.Int()
+						if more >= 1 {
+							more -= 1
+							count2 := in.Array()
+							list2 := make([]Unfollow, 0, min(count2, UnfollowsPerSlotMax))
+							for range count2 {
+								var e2 Unfollow
+								if e2, err = decodeUnfollow(in); err != nil {
+									return r, err
+								}
+								list2 = append(list2, e2)
+							}
+							r.Unfollows = list2
+						}
 					}
 				}
 			}
@@ -1174,6 +1198,9 @@ func appendStillBound(b []byte, r stillBound) []byte {
 	if r.calledAs.mutedUntil != 0 {
 		n = 6
 	}
+	if len(r.unfollows) > 0 {
+		n = 7
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, uint64(r.why))
 	b = r.streams.append(b)
@@ -1188,6 +1215,12 @@ func appendStillBound(b []byte, r stillBound) []byte {
 	}
 	if n > 5 {
 		b = pack.AppendInt(b, r.calledAs.mutedUntil)
+	}
+	if n > 6 {
+		b = pack.AppendArray(b, len(r.unfollows))
+		for i := range r.unfollows {
+			b = appendUnfollow(b, r.unfollows[i])
+		}
 	}
 	return b
 }
@@ -1775,6 +1808,56 @@ func (DetachRequest) Codec() pack.Codec[DetachRequest] {
 			return decodeDetachRequest(&in)
 		},
 	}
+}
+
+// appendUnfollow appends r to b as a msgpack array.
+func appendUnfollow(b []byte, r Unfollow) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendBytes(b, r.Followed[:])
+	b = pack.AppendInt(b, r.At)
+	return b
+}
+
+// decodeUnfollow decodes one Unfollow, skipping any fields that a later version added.
+func decodeUnfollow(in *pack.Cursor) (r Unfollow, err error) {
+	more := in.Fields(2)
+	if r.Followed, err = grid.ReadID(in); err != nil {
+		return r, err
+	}
+	r.At = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
+// appendKeptUnfollow appends r to b as a msgpack array.
+func appendKeptUnfollow(b []byte, r keptUnfollow) []byte {
+	b = pack.AppendArray(b, 6)
+	b = pack.AppendBytes(b, r.ConfirmRequest.User[:])
+	b = grid.AppendSession(b, r.ConfirmRequest.Session)
+	b = pack.AppendUint(b, uint64(r.ConfirmRequest.Origin))
+	b = pack.AppendUint(b, r.ConfirmRequest.Conn)
+	b = pack.AppendBytes(b, r.Unfollow.Followed[:])
+	b = pack.AppendInt(b, r.Unfollow.At)
+	return b
+}
+
+// decodeKeptUnfollow decodes one keptUnfollow, skipping any fields that a later version added.
+func decodeKeptUnfollow(in *pack.Cursor) (r keptUnfollow, err error) {
+	more := in.Fields(6)
+	if r.ConfirmRequest.User, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	if r.ConfirmRequest.Session, err = grid.ReadSession(in); err != nil {
+		return r, err
+	}
+	r.ConfirmRequest.Origin = grid.Origin(in.Uint())
+	r.ConfirmRequest.Conn = in.Uint()
+	if r.Unfollow.Followed, err = grid.ReadID(in); err != nil {
+		return r, err
+	}
+	r.Unfollow.At = in.Int()
+	err = in.End(more)
+	return r, err
 }
 
 // appendUsersPage appends r to b as a msgpack array.

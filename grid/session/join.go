@@ -157,7 +157,12 @@ func (s *Sessions) takeOff(t *grid.Turn, e entry, key []byte, why Ending) bool {
 	if grid.StreamKind(key[0]).Closed() {
 		e = s.countRemoval(e)
 	}
-	if !s.removeStream(t, e, key) {
+	wasOn := s.removeStream(t, e, key)
+	if t.FeatureLevel >= unfollowLevel && isFollowed(key, e.user) {
+		s.unfollow(t, e, key)
+		return wasOn
+	}
+	if !wasOn {
 		if !e.resumable() && isFollowed(key, e.user) {
 			pushMoved(t, e, key, false) // the follow may exist only in the gateway's memory
 		}
@@ -176,7 +181,7 @@ func (s *Sessions) takeOff(t *grid.Turn, e entry, key []byte, why Ending) bool {
 // session learns of the change when it resumes.
 func pushMoved(t *grid.Turn, e entry, key []byte, on bool) {
 	if t.Effects != nil && e.ends == 0 {
-		b := appendMoved(t.Effects.Begin(), Moved{pack.View(key), on})
+		b := appendMoved(t.Effects.Begin(), Moved{Key: pack.View(key), On: on})
 		t.Effects.Push(e.address(), KindMoved, b)
 	}
 }

@@ -52,3 +52,38 @@ func TestServerMovesSessions(t *testing.T) {
 	_, err := ask(w, server, KindLeave, &LeaveRequest{alice, second + 1, room("a")}, DecodeJoinReply)
 	want(t, "a session that is not there", err, fault.NotFound)
 }
+
+func TestUnfollowsAreRemembered(t *testing.T) {
+	w := newWorld()
+	id := w.open(t, OpenRequest{User: alice, Origin: gateway, Conn: 1, Secret: secret(0)})
+	turn := &grid.Turn{Stamp: 1000 * 1_000_000, FeatureLevel: unfollowLevel - 1}
+	unfollow := func() {
+		turn.Stamp++
+		_, err := w.Apply(turn, KindLeave, LeaveCommand(alice, id, string(grid.StatusKey(nil, person(9)))), nil)
+		want(t, "unfollow", err, fault.OK)
+	}
+	listed := func() []Unfollow {
+		s := gridtest.Recode(t, Decode, w.Sessions)
+		out, _ := s.Query(KindBound, bodyOf(&ConfirmRequest{alice, id, gateway, 1}), nil)
+		return gridtest.Whole(out, DecodeBoundReply).Unfollows
+	}
+	unfollow()
+	if got := listed(); len(got) != 0 {
+		t.Errorf("the last release's level remembers %v", got)
+	}
+	turn.FeatureLevel = unfollowLevel
+	for range UnfollowsPerSlotMax + 1 {
+		unfollow()
+	}
+	if got := listed(); len(got) != UnfollowsPerSlotMax || got[len(got)-1] != (Unfollow{person(9), turn.Stamp}) {
+		t.Errorf("%d unfollows are listed", len(got))
+	}
+	turn.Stamp += seatLife.Microseconds()
+	if w.Due() > turn.Stamp {
+		t.Error("the unfollows are not due")
+	}
+	w.Tick(turn)
+	if got := listed(); len(got) != 0 {
+		t.Errorf("%d unfollows have not expired", len(got))
+	}
+}

@@ -289,6 +289,7 @@ func (s *Sessions) detachOne(t *grid.Turn, r DetachRequest) (call.BoolReply, err
 func (s *Sessions) Tick(t *grid.Turn) {
 	expired := func(l link) bool { return l.until <= t.Stamp }
 	s.lostSeats, s.endings = s.lostSeats.without(expired), s.endings.without(expired)
+	s.unfollows = s.unfollows.without(func(u keptUnfollow) bool { return u.until() <= t.Stamp })
 	budget := TickMax
 	for {
 		d, ok := s.waiting.Min()

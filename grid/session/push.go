@@ -26,6 +26,7 @@ const (
 type Moved struct {
 	Key string `codec:"stream"` // the stream key
 	On  bool
+	At  int64 `codec:"omitempty"` // Unfollow.At, if the slot remembers this as an unfollow
 }
 
 // Refused tells a session that a stream rejected or removed it.

@@ -58,7 +58,7 @@ func (s withUsers) queryBound(_ *grid.Turn, body, out []byte) ([]byte, error) {
 	if why != Bound {
 		return appendClosing(out, closing{why}), nil
 	}
-	reply := stillBound{streams: e.streams}
+	reply := stillBound{streams: e.streams, unfollows: s.unfollows.of(r)}
 	if s.users != nil {
 		reply.calledAs = newCalledAs(s.users, r.User, s.users.Names(r.User))
 	}

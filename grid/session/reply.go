@@ -54,7 +54,8 @@ type OnlineReply struct {
 }
 
 // BoundReply describes a session's current state to its gateway, in answer to KindBound. It is
-// encoded as [reason, [stream, …]], optionally followed by Untold, Names, Shadowed and MutedUntil.
+// encoded as [reason, [stream, …]], optionally followed by Untold, Names, Shadowed, MutedUntil
+// and Unfollows.
 //
 //codec:generate decode=DecodeBoundReply required=1 order=Why,Keys,Untold,Names,Shadowed
 type BoundReply struct {
@@ -67,6 +68,7 @@ type BoundReply struct {
 	// KindKnows.
 	Untold     bool
 	MutedUntil int64
+	Unfollows  []Unfollow `codec:"cap=UnfollowsPerSlotMax"` // the connection's recent ones
 }
 
 // OpenReply answers an OpenRequest. Encoding: [session or nil, user or nil], optionally followed by
@@ -124,10 +126,11 @@ type resumed struct {
 //
 //codec:generate append=appendStillBound
 type stillBound struct {
-	why      Reason
-	streams  streams
-	untold   bool `codec:"omitempty"`
-	calledAs `codec:"inline"`
+	why       Reason
+	streams   streams
+	untold    bool `codec:"omitempty"`
+	calledAs  `codec:"inline"`
+	unfollows []Unfollow `codec:"omitempty"`
 }
 
 // opened encodes an OpenReply that has more than the session id.

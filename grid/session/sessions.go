@@ -27,6 +27,7 @@ type Sessions struct {
 	lostSeats links // matches and parties that users may rejoin (see seats.go); session ids are 0
 	requests  links // requests to join parties, possibly already answered
 	endings   links // why sessions were removed from matches and parties; see endings.go
+	unfollows unfollows
 
 	movedAt int64 // logical time of MoveStatuses, or 0
 }
@@ -53,7 +54,7 @@ func New() *Sessions {
 func (s *Sessions) Clone() *Sessions {
 	return &Sessions{rows: s.rows.Clone(), spent: spent{byUser: s.spent.byUser.Copy()},
 		untold: s.untold.Copy(), lostSeats: s.lostSeats, requests: s.requests,
-		endings: s.endings, movedAt: s.movedAt}
+		endings: s.endings, unfollows: slices.Clip(s.unfollows), movedAt: s.movedAt}
 }
 
 // Due returns the logical time of the next expiry, or math.MaxInt64 if there is none. Detached
@@ -64,6 +65,9 @@ func (s *Sessions) Due() int64 {
 		if len(all) > 0 {
 			due = min(due, all[0].until)
 		}
+	}
+	if len(s.unfollows) > 0 {
+		due = min(due, s.unfollows[0].until())
 	}
 	if d, ok := s.waiting.Min(); ok {
 		due = min(due, d.at)
@@ -208,7 +212,7 @@ const (
 func (s *Sessions) Sizes() (sessions, tokens grid.Size) {
 	n, waiting, used := int64(s.rows.Len()), int64(s.waiting.Len()), int64(s.spent.byUser.Len())
 	extra := int64(len(s.lostSeats)+len(s.requests)+len(s.endings))*linkBytes +
-		int64(s.endings.resultBytes())
+		int64(len(s.unfollows))*linkBytes + int64(s.endings.resultBytes())
 	return grid.Size{Count: n, Bytes: s.rows.Memory() + waiting*deadlineBytes + extra},
 		grid.Size{Count: used, Bytes: used * spentBytes}
 }
@@ -233,6 +237,7 @@ func (s *Sessions) Rewind(t *grid.Turn, by int64) {
 	}
 	s.movedAt, s.lostSeats = min(s.movedAt, t.Stamp), slices.Clone(s.lostSeats)
 	s.endings = nil
+	s.unfollows = nil
 	for i, l := range s.lostSeats {
 		s.lostSeats[i].until = min(l.until, t.Stamp+seatLife.Microseconds())
 	}

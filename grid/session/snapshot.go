@@ -11,7 +11,8 @@ import (
 
 // Encode writes the state:
 //
-//	head     [sessions, tokens], then lost seats, party requests, movedAt and endings if needed
+//	head     [sessions, tokens], then if needed lost seats, party requests, movedAt, endings
+//	         and unfollows
 //	session  [user, id, secret, prior or nil, origin, conn, ends, streams]   by user and id,
 //	         optionally followed by the unacknowledged rename flag, the removal count and Only
 //	token    [user, until, id, opened or nil]   used tokens, sorted by these fields
@@ -20,7 +21,9 @@ import (
 // read-only, and on a clone it needs no lock.
 func (s *Sessions) Encode(e *pack.Encoder) {
 	fields := 2
-	if len(s.endings) > 0 {
+	if len(s.unfollows) > 0 {
+		fields = 7
+	} else if len(s.endings) > 0 {
 		fields = 6
 	} else if s.movedAt != 0 {
 		fields = 5
@@ -36,6 +39,9 @@ func (s *Sessions) Encode(e *pack.Encoder) {
 	}
 	if fields > 5 {
 		head = s.endings.append(head)
+	}
+	if fields > 6 {
+		head = s.unfollows.append(head)
 	}
 	e.End(head)
 	s.ascend(new(grid.ID), 0, func(x entry) bool {
@@ -96,7 +102,7 @@ func Decode(d *pack.Decoder) (*Sessions, error) {
 	more := in.Fields(2)
 	sessions, tokens := in.Uint(), in.Uint()
 	s := New()
-	var errs [3]error
+	var errs [4]error
 	if more >= 2 {
 		s.lostSeats, errs[0] = readLinks(in)
 		s.requests, errs[1] = readLinks(in)
@@ -107,8 +113,12 @@ func Decode(d *pack.Decoder) (*Sessions, error) {
 			s.endings, errs[2] = readLinks(in)
 			more--
 		}
+		if more > 0 {
+			s.unfollows, errs[3] = readUnfollows(in)
+			more--
+		}
 	}
-	if err := errors.Join(errs[0], errs[1], errs[2], in.End(more)); err != nil {
+	if err := errors.Join(errs[0], errs[1], errs[2], errs[3], in.End(more)); err != nil {
 		return nil, fmt.Errorf("the head of sessions: %w", err)
 	}
 	if sessions > SessionsPerSlotMax || tokens > SpentPerSlotMax {

@@ -67,7 +67,57 @@ func TestFollowAllAfterReconnect(t *testing.T) {
 	line.cut(false)
 	changes("hooked")
 	must[[]*Stream](t)(ann.FollowAll(ctx, manyUsers(1)))
+	n.awaitFollows(t, 111) // the stored ones
+}
+
+// losePushes runs f while the node gets no pushes, and then makes the node recover as after a failover.
+func (n *node) losePushes(f func()) {
+	listener := n.shards.pushes.Swap(nil)
+	f()
+	n.shards.pushes.Store(listener)
+	n.server.Recheck(grid.EverySlot())
+}
+
+func TestStoredFollowRecoversLostEvents(t *testing.T) {
+	n, ctx := startNode(t, "127.0.0.1:0"), within(t)
+	ann, bob := connect(t, n.addr, Custom("player-ann")), connect(t, n.addr, Custom("player-bob"))
+	own := must[*Stream](t)(bob.TrackStatus(ctx, "idle"))
+	followed := must[*Stream](t)(ann.Follow(ctx, bob.User()))
+	n.awaitFollows(t, 1)
+	n.losePushes(func() {
+		if err := own.Leave(ctx); err != nil {
+			t.Fatal(err)
+		}
+	})
+	for len(next(t, followed, PresenceChanged).Presence.Left) == 0 {
+	}
+	if err := followed.Leave(ctx); err != nil {
+		t.Fatal(err)
+	}
 	n.awaitFollows(t, 0)
+}
+
+func TestBackendsUnfollowOutlastsLostPushes(t *testing.T) {
+	n, ctx := startNode(t, "127.0.0.1:0"), within(t)
+	ann := connect(t, n.addr, Custom("player-ann"))
+	all := must[[]*Stream](t)(ann.FollowAll(ctx, manyUsers(2)))
+	unfollow := func(i int) {
+		must[session.JoinReply](t)(gridcall.Do(ctx, n.calls, grid.Caller{Server: true}, session.Leave,
+			&session.LeaveRequest{User: ann.User(), Key: all[i].key}))
+	}
+	unfollow(0)
+	n.awaitFollows(t, 1)
+	if err := all[0].Leave(ctx); err != nil {
+		t.Fatal(err)
+	}
+	must[[]*Stream](t)(ann.FollowAll(ctx, manyUsers(1))) // the recheck must not end this one
+	n.losePushes(func() { unfollow(1) })
+	n.awaitFollows(t, 1)
+	if err := all[1].Leave(ctx); err != nil { // comes after the recheck's work
+		t.Fatal(err)
+	}
+	must[[]*Stream](t)(ann.FollowAll(ctx, manyUsers(4)[2:]))
+	n.awaitFollows(t, 3)
 }
 
 func TestFailedFollowAllAddsNoFollows(t *testing.T) {

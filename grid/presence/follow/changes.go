@@ -65,7 +65,12 @@ func (p *partition) apply(i userID, body []byte) {
 	case err != nil:
 		p.skip(i)
 	case u.version == 0: // the first read is still to come, and will include the change
+		p.noteMissed(i)
 	case u.version.includes(v):
+		if len(p.joining) > 0 {
+			p.noteMissed(i)
+			p.catchUp(i, c.Member)
+		}
 	case v < u.version, // the mirror, or a change from a new leader, has overtaken this one
 		len(members) == presence.PageMembersMax, p.isThrottled(i), p.gateway.Congested():
 		p.skip(i)

@@ -8,6 +8,8 @@
 //
 // In a cluster, those reads normally go to a local copy of all statuses (mirror.go).
 //
+// The follows that are stored with a session get their events here too (stored.go).
+//
 // # Invariants
 //
 //	I1  The reply to a follow, with the later events applied in order, equals the cache.

@@ -37,6 +37,8 @@ type partition struct {
 	queued []*request // follow requests that have not started, oldest first
 	closed []uint64   // closed connections whose follows have yet to end
 
+	joining map[grid.ID]joiners // recent stored follows, by followed user
+
 	waiting     map[userID]waiters // what waits for the reads in flight
 	rereads     int                // reads in flight that refresh a stale user
 	due         []userID           // includes all stale users, in the order of their next read
@@ -55,16 +57,22 @@ type partition struct {
 
 // inbox holds the input queued for the next iteration of run.
 type inbox struct {
-	tasks  []func()
+	tasks  []task
 	pushes grid.Effects
 	closed []uint64
 	lost   grid.SlotSet
 	drops  uint64 // pushes dropped because the inbox was full
 }
 
+// task is a function for run to call.
+type task struct {
+	run   func()
+	after int // how many of the inbox's pushes came before it
+}
+
 func newPartition(s *shared) *partition {
 	return &partition{shared: s, wake: make(chan struct{}, 1), graph: newGraph(),
-		waiting: map[userID]waiters{}}
+		waiting: map[userID]waiters{}, joining: map[grid.ID]joiners{}}
 }
 
 // addStats adds the sizes and counters as of run's latest iteration.
@@ -108,16 +116,16 @@ func (p *partition) postClosed(conn uint64) {
 	p.signal()
 }
 
-// post makes run call a function. Tasks run in order.
-func (p *partition) post(task func()) {
+// post makes run call a function. Tasks and pushes are handled in order.
+func (p *partition) post(f func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.mu.tasks = append(p.mu.tasks, task)
+	p.mu.tasks = append(p.mu.tasks, task{f, len(p.mu.pushes.Pushes)})
 	p.signal()
 }
 
-func (p *partition) postAfter(d time.Duration, task func()) {
-	p.clock.AfterFunc(d, func() { p.post(task) })
+func (p *partition) postAfter(d time.Duration, f func()) {
+	p.clock.AfterFunc(d, func() { p.post(f) })
 }
 
 func (p *partition) signal() {
@@ -177,13 +185,18 @@ func (p *partition) handleInbox() {
 	in, e := &p.spare, &p.spare.pushes
 	p.lost.Merge(&in.lost)
 	p.stats.Skipped += in.drops
-	for i := range e.Pushes {
-		push := &e.Pushes[i]
-		p.pushed(e.Of(push.Stream), e.Of(push.Audience), push.Kind, e.Of(push.Body))
+	handled := 0
+	handlePushes := func(count int) {
+		for ; handled < count; handled++ {
+			push := &e.Pushes[handled]
+			p.pushed(e.Of(push.Stream), e.Of(push.Audience), push.Kind, e.Of(push.Body))
+		}
 	}
-	for _, task := range in.tasks {
-		task()
+	for _, t := range in.tasks {
+		handlePushes(t.after)
+		t.run()
 	}
+	handlePushes(len(e.Pushes))
 	clear(in.tasks)
 	e.Reset()
 	p.closed = append(p.closed, in.closed...)

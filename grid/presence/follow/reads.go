@@ -136,6 +136,8 @@ func (p *partition) finishRead(i userID, err error) {
 	u.reading, u.reread = false, false
 	if err != nil {
 		p.markStale(i)
+	} else {
+		p.catchUp(i)
 	}
 	for _, change := range w.changes {
 		p.apply(i, change)
@@ -176,6 +178,9 @@ func (p *partition) store(i userID, reply []byte) error {
 func (p *partition) markStale(i userID) {
 	u := p.users.at(i)
 	u.stale = true
+	if u.version == 0 {
+		p.noteMissed(i)
+	}
 	if !u.due {
 		u.due = true
 		p.due = append(p.due, i)
@@ -196,6 +201,7 @@ func (p *partition) scanSome() {
 		if !found {
 			return
 		}
+		p.noteMissed(i) // the cache may have the lost change already
 		p.markStale(i)
 	}
 }

@@ -16,7 +16,7 @@ import (
 // for concurrent use.
 type Gateway interface {
 	// Send queues a push of a status stream for the given connections, restricted to an audience.
-	// It may reorder conns, and must not retain its arguments.
+	// It may change conns, and must not retain its arguments. A number may include Stored.
 	Send(conns []uint64, key []byte, to grid.Audience, kind grid.Kind, body []byte)
 	// Congested reports whether so much is queued that the Tracker should stop sending.
 	Congested() bool
@@ -26,7 +26,7 @@ type Gateway interface {
 type Tracker struct {
 	shared
 	partitions []*partition
-	used       atomic.Bool // Follow or Mirror has been called; until then, pushes are ignored
+	used       atomic.Bool // pushes are ignored until the first follow, or Mirror
 }
 
 // shared is the part of a Tracker that its partitions use.

@@ -15,8 +15,10 @@ type changes struct {
 	unused []*pendingChanges
 	bytes  int // upper bound on the size of the pending presence changes
 	body   []byte
-	timer  *time.Timer
-	pushed time.Time // when the pending presence changes were last pushed
+	// audience is the buffer of lane.broadcastAudience.
+	audience []byte
+	timer    *time.Timer
+	pushed   time.Time // when the pending presence changes were last pushed
 }
 
 // pendingChanges holds a stream's joins, leaves and status changes until they are pushed.

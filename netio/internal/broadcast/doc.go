@@ -30,8 +30,8 @@
 // result can subscribe a connection, which must then receive all later pushes.
 //
 // Clients of other protocols, such as Nakama's, cannot fetch missed messages, so translated.go
-// detects gaps and repair.go fills them. They receive the statuses of followed users through
-// followers.go.
+// detects gaps and repair.go fills them. The statuses of followed users arrive through followers.go
+// and stored.go.
 //
 // A session that moves between nodes gets each message from one of them (catch.go, handover.go).
 //

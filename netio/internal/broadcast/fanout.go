@@ -35,6 +35,9 @@ type FanOut struct {
 	Follows       *follow.Tracker // nil until TrackFollows
 	deliveryBytes atomic.Int64    // bytes of follow pushes and replies queued for the loops
 
+	// statusChanges counts the changes of statuses by their key's hash; see queuedFollow.
+	statusChanges [grid.Slots]atomic.Uint32
+
 	spareDeliveries sync.Pool // of *delivery
 }
 

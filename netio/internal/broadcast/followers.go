@@ -7,6 +7,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/presence/follow"
 	"github.com/thronggrid/throng/netio/internal/conns"
 	"github.com/thronggrid/throng/netio/wire"
@@ -67,7 +68,7 @@ func (f followGateway) Congested() bool { return f.deliveryBytes.Load() > Pendin
 func (f followGateway) Send(
 	all []uint64, key []byte, to grid.Audience, kind grid.Kind, body []byte,
 ) {
-	slices.Sort(all) // groups the connections by loop
+	all = recipients(all, kind)
 	for len(all) > 0 {
 		loop, n := conns.LoopOfNumber(all[0]), 1
 		for n < len(all) && conns.LoopOfNumber(all[n]) == loop {
@@ -124,7 +125,8 @@ func (l *Loop) enqueueDelivery(d *delivery) {
 func (l *Loop) deliverSome() {
 	for n := 0; n < deliveriesTurn && len(l.deliveries) > 0; n++ {
 		d := l.deliveries[0]
-		k := l.Find(d.conns[d.served])
+		follower := d.conns[d.served]
+		k := l.Find(follower &^ follow.Stored)
 		d.served++
 		last := d.served == len(d.conns)
 		if last {
@@ -135,7 +137,7 @@ func (l *Loop) deliverSome() {
 		case k == nil:
 		case d.done != nil:
 			d.done(d.reply, d.err)
-		case k.State != conns.Open || !d.isFor(l, memberOf(k)):
+		case k.State != conns.Open || !d.isFor(l, memberOf(k), follower):
 		case k.Protocol() == nil:
 			k.Push(d.kind, d.frame[wire.HeadBytes:])
 		default:
@@ -147,10 +149,12 @@ func (l *Loop) deliverSome() {
 	}
 }
 
-// isFor reports whether follower k should receive the push. It returns false if a script has also
-// subscribed k to the status stream, because that subscription delivers the same push.
-func (d *delivery) isFor(l *Loop, k *Member) bool {
-	if l.IsIn(k, d.key) {
+// isFor reports whether k, which the tracker knows by the given number, should receive the push.
+func (d *delivery) isFor(l *Loop, k *Member, follower uint64) bool {
+	if follower&follow.Stored != 0 {
+		return l.IsIn(k, d.key) // the follow may just have ended
+	}
+	if d.kind != presence.KindChanged && l.IsIn(k, d.key) { // the broadcast delivers it
 		return false
 	}
 	return len(d.to) == 0 || d.to.Has(&grid.Listener{Session: k.Session, User: k.User})

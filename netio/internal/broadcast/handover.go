@@ -112,6 +112,9 @@ func (l *Loop) TakeOver(k *Member, c *Catch, seen []uint64) {
 			k.Push(m.kind, m.body)
 		}
 	}
+	for _, key := range c.keys { // the old node's tracker may have trailed its lanes
+		l.catchUp(k, key)
+	}
 }
 
 // ForgetSeen undoes the filter that TakeOver has set.

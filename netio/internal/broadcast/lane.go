@@ -67,6 +67,7 @@ func (ln *lane) push(
 	if ln.fan.interest.in(slot) == 0 {
 		return
 	}
+	to = ln.broadcastAudience(key, to, kind)
 	if b, s := ln.segment(slot, key); s == nil || !ln.add(b, s, to, kind, body) {
 		ln.fan.lost.Add(1)
 		ln.miss(slot, key)

@@ -70,6 +70,9 @@ func (ln *lane) receive(slot grid.Slot, e *grid.Effects, p *grid.Push) {
 		return
 	}
 	key, to, body := e.Of(p.Stream), e.Of(p.Audience), e.Of(p.Body)
+	if p.Kind == presence.KindStatusChange {
+		ln.fan.statusChanges[slot].Add(1)
+	}
 	if follows := ln.fan.Follows; follows != nil {
 		follows.HandlePush(key, to, p.Kind, body)
 	}
@@ -112,8 +115,9 @@ type queuedPush struct {
 	to        grid.Address
 	kind      grid.Kind
 	from, end uint32
-	after     uint64   // number of result batches queued before this push
-	removal   *removal // set if the push removes the session from a match or party
+	after     uint64        // number of result batches queued before this push
+	removal   *removal      // set if the push removes the session from a match or party
+	follow    *queuedFollow // set if the push adds the session to a status stream
 }
 
 // queuePush queues a push for a single connection.
@@ -150,6 +154,9 @@ func (l *Loop) handleNextPush() {
 		l.Late.Add(1)
 	} else {
 		l.handler.Pushed(k, p.to, p.kind, l.pushBytes[p.from:p.end])
+		if p.follow != nil && k.State == conns.Open {
+			l.catchUpIfOvertaken(memberOf(k), p.follow)
+		}
 	}
 	if l.pushesHandled == len(l.pushes) {
 		l.pushes, l.pushesHandled, l.pushBytes = keep(l.pushes), 0, l.pushBytes[:0]

@@ -107,12 +107,14 @@ func (l *Loop) enqueuePush(p *grid.Push, body []byte, r *removal) bool {
 	if p.Kind == session.KindMoved || r != nil {
 		l.queue.lastMove = l.queue.pushed
 	}
+	var follow *queuedFollow
 	if p.Kind == session.KindMoved {
 		l.join()
+		follow = l.fan.followIn(body)
 	}
 	l.queue.pushBytes = append(l.queue.pushBytes, body...)
 	end := uint32(len(l.queue.pushBytes))
-	queued := queuedPush{p.To, p.Kind, from, end, l.queue.enqueued, r}
+	queued := queuedPush{p.To, p.Kind, from, end, l.queue.enqueued, r, follow}
 	l.queue.pushes = append(l.queue.pushes, queued)
 	return true
 }

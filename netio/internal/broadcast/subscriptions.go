@@ -51,19 +51,22 @@ func (l *Loop) Enter(k *Member, key []byte) {
 	*link = s.subscriptions.Add()
 	counted := l.fan.laneOfKey(key).countTranslated(k, key)
 	*s.subscriptions.At(*link) = subscription{room: room, at: uint32(at), translated: counted}
+	if user, ok := l.storedFollow(k, key); ok {
+		l.fan.Follows.AddStored(k.Number(), user)
+	}
 }
 
 // Leave unsubscribes a connection from a stream.
 func (l *Loop) Leave(k *Member, key []byte) {
 	if link := l.rooms.linkTo(k, l.rooms.find(key)); *link != 0 {
-		l.unsubscribe(link)
+		l.unsubscribe(k, link)
 	}
 }
 
 // leaveAll unsubscribes a connection from all streams.
 func (l *Loop) leaveAll(k *Member) {
 	for k.first != 0 {
-		l.unsubscribe(&k.first)
+		l.unsubscribe(k, &k.first)
 	}
 }
 
@@ -75,11 +78,14 @@ func (l *Loop) Follow(k *Member, keys []string) (left []string) {
 			link = &sub.next
 		} else {
 			left = append(left, string(key))
-			l.unsubscribe(link)
+			l.unsubscribe(k, link)
 		}
 	}
 	for _, key := range keys {
-		l.Enter(k, []byte(key))
+		if !l.IsIn(k, []byte(key)) {
+			l.Enter(k, []byte(key))
+			l.catchUp(k, []byte(key))
+		}
 	}
 	return left
 }
@@ -95,11 +101,14 @@ func (l *Loop) IsIn(k *Member, key []byte) bool {
 
 // unsubscribe ends the subscription that link refers to. It fills the gap in the stream's member
 // list with the list's last member, and deletes a room that has no member left.
-func (l *Loop) unsubscribe(link *uint32) {
+func (l *Loop) unsubscribe(k *Member, link *uint32) {
 	s := &l.rooms
 	sub := *s.subscriptions.At(*link)
 	s.subscriptions.Free(*link)
 	*link = sub.next
+	if user, ok := l.storedFollow(k, s.key(sub.room)); ok {
+		l.fan.Follows.RemoveStored(k.Number(), user)
+	}
 	if sub.translated {
 		key := s.key(sub.room)
 		l.fan.laneOfKey(key).uncountTranslated(key)

@@ -118,6 +118,7 @@ type Loop struct {
 	moveSteps moveSteps
 
 	sanctions map[*Client]sanction          // too rare for a Client field
+	unfollows map[*Client][]int64           // the sorted times that endFollow has seen
 	vars      map[*Client]map[string]string // the variables of the sessions that have any
 	versions  map[*Client]string            // the game versions of the hellos that have one
 	keys      map[*Client]string            // the server keys that backends have presented
@@ -150,6 +151,7 @@ func (l *Loop) Init(
 	l.logins = make(map[*Client]grid.ID)
 	l.watched = make(map[*Client]*grid.Caller)
 	l.sanctions = make(map[*Client]sanction)
+	l.unfollows = make(map[*Client][]int64)
 	l.players = make(map[*Client]*player)
 	l.Recorder = s.options.Calls.Telemetry.NewRecorder()
 	l.Shards = shards.Open(l.Deliver)
@@ -197,6 +199,7 @@ func (l *Loop) EndClient(k *Client) {
 	delete(l.versions, k)
 	delete(l.keys, k)
 	delete(l.logins, k)
+	delete(l.unfollows, k)
 	if c := l.watched[k]; c != nil {
 		delete(l.watched, k)
 		l.server.options.Sockets(c, false)

@@ -149,6 +149,9 @@ func (l *Loop) rechecked(k *Client, slot grid.Slot, reply []byte, err error) {
 				k.Push(session.KindRefused, session.AppendRemoval(nil, []byte(key)))
 			}
 		}
+		for _, u := range r.Unfollows {
+			l.endFollow(k, grid.StatusKey(nil, u.Followed), u.At)
+		}
 		l.named(k, &r)
 	}
 }

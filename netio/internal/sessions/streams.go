@@ -1,6 +1,8 @@
 package sessions
 
 import (
+	"slices"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
@@ -67,9 +69,24 @@ func (l *Loop) moved(k *Client, body []byte) {
 		l.Enter(&k.Member, []byte(m.Key))
 	default:
 		l.Leave(&k.Member, []byte(m.Key))
-		l.EndFollow(&k.Member, []byte(m.Key))
+		l.endFollow(k, []byte(m.Key), m.At)
 	}
 	l.recheck.moved(k.Number())
+}
+
+// endFollow ends a client's own follow for a backend, unless it has done so for the same order
+// before. The time identifies the order (session.Unfollow), and is 0 if no slot will repeat it.
+func (l *Loop) endFollow(k *Client, key []byte, at int64) {
+	if at != 0 {
+		seen := l.unfollows[k]
+		i, found := slices.BinarySearch(seen, at)
+		if found {
+			return
+		}
+		seen = slices.Insert(seen, i, at)
+		l.unfollows[k] = seen[max(0, len(seen)-session.UnfollowsPerSlotMax):]
+	}
+	l.EndFollow(&k.Member, key)
 }
 
 // FollowPresence updates a connection's subscriptions after its session has joined or left a

@@ -23,7 +23,7 @@ internal: [
   grid/presence.EventNames, grid/presence.MembersPerSlot, grid/presence.StreamsPerSlot,
   grid/presence/follow.Followers, grid/presence/follow.Inbox,
   grid/record., grid/record/commit., grid/script/backend.Senders, grid/script/module.Part,
-  grid/script/module.Reason, grid/session.Grace, grid/session.LinksPerSlot,
+  grid/script/module.Reason, grid/session.Grace, grid/session.LinksPerSlot, grid/session.Unfollows,
   grid/session.SessionsPerSlot, grid/session.SpentPerSlot, grid/storage.JournalUnused,
   grid/storage.Value, netio.Burst, netio.PerSecond, netio/admin.Head, netio/admin.Import,
   netio/admin/develop.LogBatch, netio/credential.Keys, netio/credential.RefreshLife,
