@@ -53,7 +53,6 @@ type Node struct {
 	options Options
 	changed chan struct{} // signals a topology change
 	peers   peer.Peers
-	exits   exits
 	rafts   *raftnet.Net
 	member  atomic.Pointer[cluster.Node]       // Cluster, for goroutines that start earlier
 	mover   atomic.Pointer[migrate.Mover]      // nil until Join has returned
@@ -67,10 +66,7 @@ type Node struct {
 // Open opens the data directory and creates the parts that do not need the node's identity.
 func Open(o Options) (*Node, error) {
 	n := &Node{options: o, changed: make(chan struct{}, 1)}
-	n.Topology = meta.NewMachine(func(t *meta.Topology) {
-		n.updateExits(peer.Event{}, t)
-		chans.Wake(n.changed)
-	})
+	n.Topology = meta.NewMachine(func(*meta.Topology) { chans.Wake(n.changed) })
 	h := o.Host
 	h.Meta = n.Topology
 	h.Leads = n.leads
@@ -276,7 +272,6 @@ func (n *Node) slotsOf(number int) *grid.SlotSet {
 // peerChanged handles a change in a peer's state. Pushes that the peer sent while it was
 // unreachable are lost.
 func (n *Node) peerChanged(e peer.Event) {
-	n.updateExits(e, n.Topology.Topology())
 	if e.State != peer.Up {
 		return
 	}

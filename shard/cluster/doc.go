@@ -13,6 +13,7 @@
 //	judge      every node compares its links, clock and disk with the others' (package fitness).
 //	           An unfit node hands over its leaderships, and may fence itself and fall silent.
 //	           Its time follows the clock that a majority shares (clocks.go)
+//	suspect    every node asks the others about a node that it has lost (exits.go)
 //	repair     every node fetches its damaged files from the others (repair.go, copies.go)
 //	reconcile  the meta leader proposes the commands from meta.Plan and balances leaders
 //

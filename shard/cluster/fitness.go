@@ -62,6 +62,7 @@ func (n *Node) keepJudging() {
 		for _, node := range n.connections.connected() {
 			n.poll(node)
 		}
+		n.checkSuspects()
 		pause := judgeEvery - micros(n.clock.Micros())%judgeEvery
 		if pause < judgeEvery/2 { // timers fire early while the node's time runs slow
 			pause += judgeEvery

@@ -60,13 +60,7 @@ func (n *Node) poll(node uint32) {
 		return
 	}
 	n.call(node, appendSubject(nil, aboutFitness, 0), func(body []byte, err error) {
-		var m fitness.Message
-		if err == nil {
-			body, _, _, err = answerOf(body)
-		}
-		if err == nil {
-			err = parse("fitness reports", body, m.Decode)
-		}
+		m, err := readFitness(body, err)
 		now := n.clock.Micros()
 		g.mu.Lock()
 		defer g.mu.Unlock()
@@ -86,6 +80,19 @@ func (n *Node) poll(node uint32) {
 			o.fellSilent = now
 		}
 	})
+}
+
+// readFitness decodes the outcome of a call with aboutFitness.
+func readFitness(answer []byte, err error) (m fitness.Message, _ error) {
+	if err != nil {
+		return m, err
+	}
+	body, _, _, err := answerOf(answer)
+	if err != nil {
+		return m, err
+	}
+	err = parse("fitness reports", body, m.Decode)
+	return m, err
 }
 
 func micros(n int64) time.Duration { return time.Duration(n) * time.Microsecond }

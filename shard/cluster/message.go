@@ -29,6 +29,7 @@ const (
 	aboutProbe     grid.Kind = 14 // measure a sync of the disk: [14]
 	aboutVacancy   grid.Kind = 15 // request the time without a serving meta leader: [15]
 	aboutCopy      grid.Kind = 16 // request a piece of a replica's files
+	aboutSuspect   grid.Kind = 17 // ask whether a third node serves players: [17, its number]
 )
 
 // request is a struct that holds the fields of a request.

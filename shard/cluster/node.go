@@ -63,6 +63,7 @@ type Node struct {
 	rec        reconciler
 	gossip     gossip
 	judge      judge
+	exits      exits
 
 	stop    chan struct{}
 	stopped sync.Once
@@ -97,6 +98,7 @@ func Open(ctx context.Context, o Options) (*Node, error) {
 	n.ended.done = make(chan struct{})
 	n.transfers.wake = make(chan struct{}, 1)
 	n.gossip.nodes = make(map[uint32]*observed)
+	n.exits.suspects = make(map[uint32]*suspect)
 	n.judge.verdict.Store(&verdict{View: new(fitness.View)})
 	var nonce [8]byte
 	o.Random(nonce[:])

@@ -38,6 +38,7 @@ func (n *Node) nodeChanged(e peer.Event) {
 	switch {
 	case e.State != peer.Refused:
 		n.connections.note(e, n.clock.Micros())
+		n.noteExit(e)
 	case e.Why.Reason == peer.LeftBehind || !n.liveness.registered.Load():
 		n.noteRejected(e.Why)
 	}

@@ -56,6 +56,8 @@ func (n *Node) take(from grid.Origin, body []byte, answer func([]byte)) {
 		serve(&in, more, answer, n.takeReport)
 	case aboutFitness:
 		n.takePoll(answer)
+	case aboutSuspect:
+		n.takeSuspect(readNumber(&in), answer)
 	case aboutProbe:
 		n.takeProbe(answer)
 	case aboutVacancy:

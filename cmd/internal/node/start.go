@@ -346,7 +346,7 @@ func (n *Node) edgeOptions(s *grid.Services) netio.Options {
 		GRPCAddr: cmp.Or(n.addrs.GRPC, c.Clients.GRPCAddr), Loops: n.cores, Ops: calls.Ops(),
 		Relays:  func() netio.Relays { return n.core.Forwarder.NewRelayer() },
 		Matches: func() netio.Matches { return n.matches.NewSender() },
-		Shards:  shards, Exited: n.core.Exited, Moves: n.moves(),
+		Shards:  shards, Exited: n.core.Cluster.Exited, Moves: n.moves(),
 		Logger: n.log, Agent: "throng/" + n.version,
 		ServerKey: n.secrets.serverKeys, Tokens: n.tokens, BackendJWT: n.secrets.studio,
 		TLS:       n.clientTLS.config(),

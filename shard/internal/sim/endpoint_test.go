@@ -195,7 +195,7 @@ func (s *endpoint) handle(i item, from *endpoint) {
 			return // watchers are not notified about snapshot connections
 		}
 		for _, f := range s.watchers {
-			f(peer.Event{Node: from.origin, State: i.event})
+			f(peer.Event{Node: from.origin, State: i.event, Silent: i.event == peer.Down})
 		}
 	case i.answer:
 		if c, ok := s.answered(i.id); ok {
