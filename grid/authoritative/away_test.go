@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/presence"
 	"github.com/thronggrid/throng/grid/session"
 )
 
@@ -96,24 +97,88 @@ func TestHandlerLearnsThatASessionWasReplaced(t *testing.T) {
 	}
 }
 
-// A login removes the user's sessions on failed nodes from their matches, before the player can join again.
+// logInAfterFailure opens a session on node 1, which reports the node of the user's other session as exited.
+func (w *world) logInAfterFailure(old grid.Caller) grid.Caller {
+	c := old
+	c.Origin = grid.OriginOf(1, 1)
+	slot := grid.SlotOf(c.User[:])
+	in := pack.NewCursor(w.shards.Command(w, slot, session.KindOpen,
+		&session.OpenRequest{User: c.User, Origin: c.Origin, Conn: c.Conn}))
+	opened, _ := session.DecodeOpenReply(&in)
+	c.Session = opened.Session
+	w.shards.Command(w, slot, session.KindRelease, &session.ReleaseRequest{User: c.User, Origin: c.Origin,
+		Conn: c.Conn, Sent: math.MaxInt64, Exited: grid.Fences{}.With(old.Origin + 1), Grace: 60e6})
+	w.lead(1)
+	return c
+}
+
+// A login ends the user's sockets on failed nodes, before the player can join again.
 func TestLoginAfterANodeFailureIsNoForfeit(t *testing.T) {
 	for module, want := range map[string]bool{"aware": true, "plain": false} {
 		inWorld(t, func(w *world) {
-			id := w.create(module)
-			ann := w.resumablePlayer("ann", id)
-			slot := grid.SlotOf(ann.User[:])
-			w.told.take()
-			healthy := grid.OriginOf(1, 1)
-			w.shards.Command(w, slot, session.KindOpen, &session.OpenRequest{User: ann.User, Origin: healthy, Conn: 8})
-			w.shards.Command(w, slot, session.KindRelease, &session.ReleaseRequest{User: ann.User, Origin: healthy,
-				Conn: 8, Sent: math.MaxInt64, Exited: grid.Fences{}.With(ann.Origin + 1)})
-			w.lead(1)
+			w.logInAfterFailure(w.joined("ann", w.create(module)))
 			if told := w.told.take(); !strings.Contains(told, "1 left") || strings.Contains(told, "replaced") != want {
 				t.Errorf("%s was told %q", module, told)
 			}
 		})
 	}
+}
+
+// presenceOf returns "present", "away" or "gone".
+func (w *world) presenceOf(c grid.Caller, id grid.ID) string {
+	w.Helper()
+	w.lead(w.leader.Load())
+	page, err := call.Do(w.Context(), w.calls, backend, presence.List, &presence.ListRequest{Key: match.Key(id)})
+	if err != nil {
+		w.Fatal(err)
+	}
+	for _, m := range page.Members {
+		if m.Session == c.Session && m.Away {
+			return "away"
+		} else if m.Session == c.Session {
+			return "present"
+		}
+	}
+	return "gone"
+}
+
+func TestLoginLeavesAnotherDeviceItsSeat(t *testing.T) {
+	inWorld(t, func(w *world) {
+		phone := w.guest("ann").play("table2")
+		w.logInAfterFailure(phone.Caller)
+		w.pass(30 * time.Second)
+		w.wantText(w.presenceOf(phone.Caller, phone.match), "away")
+		phone.comeBack()
+		w.wantText(w.presenceOf(phone.Caller, phone.match), "present")
+	})
+}
+
+func TestNewSessionTakesTheSeatOfALostOne(t *testing.T) {
+	inWorld(t, func(w *world) {
+		id := w.create("aware")
+		old := w.resumablePlayer("ann", id)
+		ann := w.logInAfterFailure(old)
+		if _, err := w.join(ann, id, "please"); err != nil {
+			t.Fatal(err)
+		}
+		w.wantText(w.presenceOf(old, id), "gone")
+		w.wantText(w.presenceOf(ann, id), "present")
+	})
+}
+
+func TestReloadedPageIsAwayUntilItPlays(t *testing.T) {
+	inWorld(t, func(w *world) {
+		ann := w.guest("ann").play("table2")
+		id := ann.match
+		ann.Conn++
+		w.shards.Command(w, grid.SlotOf(ann.User[:]), session.KindResume, &session.ResumeRequest{User: ann.User,
+			Session: ann.Session, Origin: ann.Origin, Conn: ann.Conn, Secret: session.Secret{1}, Next: session.Secret{1},
+			Rejoins: true})
+		w.pass(30 * time.Second)
+		w.wantText(w.presenceOf(ann.Caller, id), "away")
+		ann.play("table2")
+		w.wantText(w.presenceOf(ann.Caller, id), "present")
+	})
 }
 
 func TestLeavingIsNoReplacement(t *testing.T) {

@@ -123,6 +123,10 @@ func (e entry) mayEnter(t *grid.Turn, key []byte, hidden bool, most int) error {
 func (s *Sessions) addStream(
 	t *grid.Turn, e entry, key, status []byte, hidden bool,
 ) (added bool) {
+	if e.rejoins && isAuthoritative(key) {
+		e.rejoins = false
+		s.put(e)
+	}
 	if added = e.streams.find(key) < 0; added {
 		e = s.leaveOthers(t, e, key)
 		s.replaceAway(t, e, key)
@@ -208,7 +212,7 @@ func (s *Sessions) end(t *grid.Turn, e entry, why Reason, cause Cause) {
 // enter sends an EnterRequest for the session to the stream's slot.
 func (s *Sessions) enter(t *grid.Turn, e entry, r presence.EnterRequest) {
 	r.Session, r.User, r.Origin, r.Conn = e.id, e.user, e.origin, e.conn
-	r.Away = e.ends != 0 && hasSeats(r.Key) && t.FeatureLevel >= grid.AwayLevel
+	r.Away = e.isAwayFrom(r.Key) && t.FeatureLevel >= grid.AwayLevel
 	if t.Users != nil && r.Mode != presence.Copying {
 		r.Names = t.Users.Names(e.user)
 	}

@@ -5,6 +5,23 @@ import (
 	"github.com/thronggrid/throng/grid/presence"
 )
 
+// rejoinsLevel is the feature level from which ResumeRequest.Rejoins applies.
+const rejoinsLevel = 8
+
+// isAwayFrom reports whether a stream's other members should see the session as away. A restarted
+// game has a connection some time before it can play again.
+func (e *entry) isAwayFrom(key []byte) bool {
+	if e.ends != 0 {
+		return hasSeats(key)
+	}
+	return e.rejoins && isAuthoritative(key)
+}
+
+func isAuthoritative(key []byte) bool {
+	const sort = 1 // match.Authoritative, whose package imports this one
+	return grid.MatchSort(key) == sort
+}
+
 // tellSeats sends a session's matches and parties its connection, or that it has none.
 func (s *Sessions) tellSeats(t *grid.Turn, e entry) {
 	for key := range e.streams.all {

@@ -653,7 +653,11 @@ func decodeClosing(in *pack.Cursor) (r closing, err error) {
 
 // Fields returns the number of fields that Append appends.
 func (r *ReleaseRequest) Fields() int {
-	return 5
+	n := 5
+	if r.Grace != 0 {
+		n = 6
+	}
+	return n
 }
 
 // Append appends the fields of the request to b, without an array header.
@@ -663,17 +667,27 @@ func (r *ReleaseRequest) Append(b []byte) []byte {
 	b = pack.AppendUint(b, r.Conn)
 	b = pack.AppendInt(b, r.Sent)
 	b = r.Exited.Append(b)
+	if r.Fields() > 5 {
+		b = pack.AppendInt(b, r.Grace)
+	}
 	return b
 }
 
 // appendReleaseRequest appends r to b as a msgpack array.
 func appendReleaseRequest(b []byte, r ReleaseRequest) []byte {
-	b = pack.AppendArray(b, 5)
+	n := 5
+	if r.Grace != 0 {
+		n = 6
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.User[:])
 	b = pack.AppendUint(b, uint64(r.Origin))
 	b = pack.AppendUint(b, r.Conn)
 	b = pack.AppendInt(b, r.Sent)
 	b = r.Exited.Append(b)
+	if n > 5 {
+		b = pack.AppendInt(b, r.Grace)
+	}
 	return b
 }
 
@@ -688,6 +702,10 @@ func decodeReleaseRequest(in *pack.Cursor) (r ReleaseRequest, err error) {
 	r.Sent = in.Int()
 	if r.Exited, err = readExited(in); err != nil {
 		return r, err
+	}
+	if more >= 1 {
+		more -= 1
+		r.Grace = in.Int()
 	}
 	err = in.End(more)
 	return r, err
@@ -1546,6 +1564,9 @@ func (r *ResumeRequest) Fields() int {
 	if r.Move != 0 {
 		n = 10
 	}
+	if r.Rejoins {
+		n = 11
+	}
 	return n
 }
 
@@ -1582,6 +1603,9 @@ func (r *ResumeRequest) Append(b []byte) []byte {
 	if r.Fields() > 9 {
 		b = pack.AppendUint(b, r.Move)
 	}
+	if r.Fields() > 10 {
+		b = pack.AppendBool(b, r.Rejoins)
+	}
 	return b
 }
 
@@ -1593,6 +1617,9 @@ func appendResumeRequest(b []byte, r ResumeRequest) []byte {
 	}
 	if r.Move != 0 {
 		n = 10
+	}
+	if r.Rejoins {
+		n = 11
 	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.User[:])
@@ -1625,6 +1652,9 @@ func appendResumeRequest(b []byte, r ResumeRequest) []byte {
 	}
 	if n > 9 {
 		b = pack.AppendUint(b, r.Move)
+	}
+	if n > 10 {
+		b = pack.AppendBool(b, r.Rejoins)
 	}
 	return b
 }
@@ -1676,6 +1706,10 @@ func decodeResumeRequest(in *pack.Cursor) (r ResumeRequest, err error) {
 			if more >= 1 {
 				more -= 1
 				r.Move = in.Uint()
+				if more >= 1 {
+					more -= 1
+					r.Rejoins = in.Bool()
+				}
 			}
 		}
 	}

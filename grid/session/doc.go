@@ -46,8 +46,8 @@
 // # Matches and parties
 //
 // A user's slot also remembers seats that were lost with a session (seats.go) and pending requests
-// to join parties (partyrequests.go). release.go frees the seats that a player holds through a
-// gateway that has exited. away.go reports lost connections to matches, parties and the matchmaker,
+// to join parties (partyrequests.go). release.go gives up a player's connections to a gateway that
+// has exited. away.go reports lost connections to matches, parties and the matchmaker,
 // endings.go remembers why a session was removed, and departure.go tells a match why one has ended.
 //
 // # Names

@@ -15,7 +15,8 @@ import (
 //	bytes  16    8   8       8     8     4         1        0, 16 or 32    the rest
 //	       user  id  origin  conn  ends  removals  secrets  secret, prior  streams
 //
-// The low two bits of the secrets field count the secrets that follow it. The others hold only.
+// The low two bits of the secrets field count the secrets that follow it. The next ones hold only,
+// and the highest is rejoinsBit.
 type entry struct {
 	user     grid.ID
 	id       grid.SessionID
@@ -26,11 +27,14 @@ type entry struct {
 	ends     int64       // logical time at which the grace period ends; 0 while attached
 	streams  streams     // refers to the row, which later writes do not change
 	hasPrior bool
+	rejoins  bool // see ResumeRequest
 	only     Only
 	// removals counts how often the session was removed from streams that require permission; see
 	// enter.go.
 	removals uint32
 }
+
+const rejoinsBit = 0x80
 
 // rowRoom is the size of the stack buffers in which rows are built. Longer rows use the heap.
 const rowRoom = 320
@@ -49,13 +53,17 @@ func (e *entry) value(b []byte) string {
 	b = binary.BigEndian.AppendUint64(b, e.conn)
 	b = binary.BigEndian.AppendUint64(b, uint64(e.ends))
 	b = binary.BigEndian.AppendUint32(b, e.removals)
-	switch only := byte(e.only << 2); {
+	flags := byte(e.only << 2)
+	if e.rejoins {
+		flags |= rejoinsBit
+	}
+	switch {
 	case e.hasPrior:
-		b = append(append(append(b, only|2), e.secret[:]...), e.prior[:]...)
+		b = append(append(append(b, flags|2), e.secret[:]...), e.prior[:]...)
 	case e.resumable():
-		b = append(append(b, only|1), e.secret[:]...)
+		b = append(append(b, flags|1), e.secret[:]...)
 	default:
-		b = append(b, only)
+		b = append(b, flags)
 	}
 	return pack.View(append(b, e.streams...))
 }
@@ -71,7 +79,8 @@ func entryOf(row string) (e entry) {
 	e.conn = binary.BigEndian.Uint64(b[32:])
 	e.ends, e.removals = int64(binary.BigEndian.Uint64(b[40:])), binary.BigEndian.Uint32(b[48:])
 	secrets, rest := b[52]&3, row[53:]
-	e.only = Only(b[52] >> 2)
+	e.only = Only(b[52]>>2) & onlyAll
+	e.rejoins = b[52]&rejoinsBit != 0
 	if secrets > 0 {
 		rest = rest[copy(e.secret[:], rest):]
 	}

@@ -222,6 +222,7 @@ func (s *Sessions) bind(t *grid.Turn, e entry, r *ResumeRequest) {
 	now := e
 	now.secret, now.prior, now.hasPrior = r.Next, r.Secret, true
 	now.origin, now.conn, now.ends = r.Origin, r.Conn, 0
+	now.rejoins = r.Rejoins && t.FeatureLevel >= rejoinsLevel
 	s.put(now)
 	if e.ends == 0 && !e.isOf(r.Origin, r.Conn) {
 		pushEnded(t, e, Replaced)

@@ -9,8 +9,12 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
+// keptSeatsLevel is the feature level from which a login leaves a resumable session its seats.
+const keptSeatsLevel = 8
+
 // ReleaseRequest is the body of KindRelease. A gateway sends it when a player opens a new session,
-// to remove the player's older sessions on failed gateways from matches, parties and matchmaking.
+// so that the player's older sessions on failed gateways do not keep the new one out of matches and
+// parties until those gateways are declared dead.
 //
 // An isolated gateway may report a healthy one, and its request may arrive after the player has
 // moved there. The request therefore has no effect unless the new session is still on its
@@ -24,6 +28,7 @@ type ReleaseRequest struct {
 	Sent   int64       // Unix time in microseconds
 	// gateways that have exited or gone silent, but are not yet declared dead
 	Exited grid.Fences `codec:"exited"`
+	Grace  int64       `codec:"omitempty"` // as in a DetachRequest
 }
 
 func readExited(in *pack.Cursor) (grid.Fences, error) {
@@ -35,24 +40,44 @@ func readExited(in *pack.Cursor) (grid.Fences, error) {
 }
 
 func (s *Sessions) release(t *grid.Turn, r ReleaseRequest) error {
-	if own := s.onConnection(&r.User, r.Origin, r.Conn); own.id != 0 {
-		s.releaseAt(t, r.User, r.Exited, min(r.Sent, own.id.Opened()))
+	own := s.onConnection(&r.User, r.Origin, r.Conn)
+	if own.id == 0 {
+		return nil
+	}
+	before := min(r.Sent, own.id.Opened())
+	s.releaseAt(t, r.User, r.Exited, before)
+	if t.FeatureLevel < keptSeatsLevel {
+		return nil
+	}
+	// The remaining sessions can be resumed. Each may belong to another device that is about to
+	// reconnect, so it is only away. The new session takes the seats that it joins.
+	for _, e := range s.ofUser(r.User) {
+		if e.ends != 0 || !e.wasLost(r.Exited, before) {
+			continue
+		}
+		pushEnded(t, e, Detached) // in case its gateway was only paused
+		s.detach(t, e, r.Grace)
+		for key := range own.streams.all {
+			s.replaceAway(t, own, key)
+		}
 	}
 	return nil
 }
 
-// releaseAt removes a user's sessions on failed gateways from their matches, parties and
-// matchmaking, if they were opened before the given time. A session that cannot be resumed is
-// ended. A resumable session is kept, because it may belong to another device that is about to
-// reconnect.
-func (s *Sessions) releaseAt(t *grid.Turn, user grid.ID, lost grid.Fences, before int64) {
+// wasLost reports whether a session is on a failed gateway, and was opened before the given time.
+func (e *entry) wasLost(failed grid.Fences, before int64) bool {
+	return failed.Dead(e.origin) && e.id.Opened() < before
+}
+
+// releaseAt ends a user's lost sessions that cannot be resumed.
+func (s *Sessions) releaseAt(t *grid.Turn, user grid.ID, failed grid.Fences, before int64) {
 	for _, e := range s.ofUser(user) {
 		switch {
-		case !lost.Dead(e.origin) || e.id.Opened() >= before:
-		case e.resumable():
-			s.giveUpSeats(t, e)
-		default:
+		case !e.wasLost(failed, before):
+		case !e.resumable():
 			s.end(t, e, Ended, Superseded)
+		case t.FeatureLevel < keptSeatsLevel:
+			s.giveUpSeats(t, e)
 		}
 	}
 }

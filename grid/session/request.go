@@ -44,8 +44,8 @@ const (
 	// KindOnceKnown asks a user's slot to forward a message to another slot, if all of the user's
 	// gateways have acknowledged the latest rename; see SendOnceKnown.
 	KindOnceKnown grid.Kind = 0x028a
-	// KindRelease removes a user's sessions on exited gateways from matches, parties and
-	// matchmaking. Its body is a ReleaseRequest.
+	// KindRelease detaches or ends a user's sessions on exited gateways. Its body is a
+	// ReleaseRequest.
 	KindRelease grid.Kind = 0x028d
 	// kindHasSeat queries whether a user is in a match or party, or was in it when one of the
 	// user's sessions ended. The body is a leaveBody, and the reply a call.BoolReply.
@@ -269,8 +269,8 @@ func (r *OpenRequest) Append(b []byte) []byte {
 }
 
 // ResumeRequest binds a session to another connection:
-// [user, session, origin, conn, secret, next, refresh or nil, refresh until, grant]. The last
-// four may be missing.
+// [user, session, origin, conn, secret, next, refresh or nil, refresh until, grant, move, rejoins].
+// The last five may be missing.
 //
 //codec:generate request command required=6
 type ResumeRequest struct {
@@ -288,6 +288,8 @@ type ResumeRequest struct {
 	Grant grid.Grant `codec:"omitempty"`
 	// Move, if set, makes this a move, which fails unless the session has this Fingerprint.
 	Move uint64 `codec:"omitempty"`
+	// Rejoins keeps the session away in its authoritative matches, until it joins one.
+	Rejoins bool `codec:"omitempty"`
 }
 
 // ConfirmRequest reports that the client received the welcome message after opening or resuming a

@@ -14,7 +14,8 @@ import (
 //	head     [sessions, tokens], then if needed lost seats, party requests, movedAt, endings
 //	         and unfollows
 //	session  [user, id, secret, prior or nil, origin, conn, ends, streams]   by user and id,
-//	         optionally followed by the unacknowledged rename flag, the removal count and Only
+//	         optionally followed by the unacknowledged rename flag, the removal count, Only
+//	         and the rejoins flag
 //	token    [user, until, id, opened or nil]   used tokens, sorted by these fields
 //
 // streams is one byte field in the format of type streams. Equal states give equal bytes. Encode is
@@ -57,6 +58,8 @@ func (s *Sessions) Encode(e *pack.Encoder) {
 func (e entry) append(b []byte, untold bool) []byte {
 	fields := 8
 	switch {
+	case e.rejoins:
+		fields = 12
 	case e.only != 0:
 		fields = 11
 	case e.removals > 0:
@@ -84,6 +87,9 @@ func (e entry) append(b []byte, untold bool) []byte {
 	}
 	if fields > 10 {
 		b = pack.AppendUint(b, uint64(e.only))
+	}
+	if fields > 11 {
+		b = pack.AppendBool(b, e.rejoins)
 	}
 	return b
 }
@@ -191,6 +197,10 @@ func decodeEntry(in *pack.Cursor) (x entry, untold bool, err error) {
 	}
 	if more > 0 {
 		x.only, more = Only(in.Uint())&onlyAll, more-1
+	}
+	if more > 0 {
+		x.rejoins = in.Bool()
+		more--
 	}
 	if untold && x.ends != 0 {
 		return x, false, errors.New("detached session has an unacknowledged rename")

@@ -121,8 +121,9 @@ func TestDecodeRefuses(t *testing.T) {
 
 func TestDecodePassesOverLaterFields(t *testing.T) {
 	x, y := untold(sessionRow(1, 1, 0, many(128))), tokenRow(1, 5, 1)
-	x = append(x, 9, byte(OnlyMatch)) // append the optional removal count and Only
-	x[0] += 2
+	x = append(x, 9, byte(OnlyMatch)) // append the optional removal count, Only and the rejoins flag
+	x = pack.AppendBool(x, true)
+	x[0] += 3
 	data := stored(1, 1, x, y)
 	for _, row := range []*[]byte{&x, &y} {
 		*row = append(bytes.Clone(*row), 0x81, 0xa1, 'k', 0x93, 1, 2, 3)

@@ -96,12 +96,17 @@ type Hello struct {
 	// Moves accepts such an offer. The resume token replaces the credential, and the hello never
 	// opens a new session.
 	Moves bool
+	// Rejoins means that a restarted game has yet to join the resumed session's authoritative
+	// matches again. The player is away in them until then.
+	Rejoins bool
 }
 
 // Append appends the encoded hello. Trailing false fields are omitted.
 func (h *Hello) Append(b []byte) []byte {
 	n := 7
 	switch {
+	case h.Rejoins:
+		n = 13
 	case h.Moves:
 		n = 12
 	case h.CanMove:
@@ -139,6 +144,9 @@ func (h *Hello) Append(b []byte) []byte {
 	}
 	if n > 11 {
 		b = pack.AppendBool(b, h.Moves)
+	}
+	if n > 12 {
+		b = pack.AppendBool(b, h.Rejoins)
 	}
 	return b
 }
@@ -185,6 +193,7 @@ func (h *Hello) Decode(c *pack.Cursor) error {
 	}
 	h.CanMove = next(pack.KindBool) && c.Bool()
 	h.Moves = next(pack.KindBool) && c.Bool()
+	h.Rejoins = next(pack.KindBool) && c.Bool()
 	return rest(c, left, "hello")
 }
 

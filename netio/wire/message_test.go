@@ -42,6 +42,12 @@ func aReturn() *Hello {
 	return h
 }
 
+func aReload() *Hello {
+	h := aResume()
+	h.Rejoins = true
+	return h
+}
+
 func aWelcome() *Welcome {
 	user := grid.UserID("custom", "player-0001")
 	id := grid.SessionIDOf(1_700_000_000_000_000, grid.SlotOf(user[:]))
@@ -85,7 +91,7 @@ func aGoodbye() *Goodbye { return &Goodbye{Shutdown, Shutdown.Text(), 1500 * tim
 func messages() []struct{ in, out message } {
 	return []struct{ in, out message }{
 		{aHello(), new(Hello)}, {aResume(), new(Hello)},
-		{aHelloWithPings(), new(Hello)}, {aReturn(), new(Hello)},
+		{aHelloWithPings(), new(Hello)}, {aReturn(), new(Hello)}, {aReload(), new(Hello)},
 		{aWelcome(), new(Welcome)}, {aResumed(), new(Welcome)},
 		{aRefreshed(), new(Welcome)}, {aRestored(), new(Welcome)},
 		{aGoodbye(), new(Goodbye)}, {someTokens(), new(Tokens)},

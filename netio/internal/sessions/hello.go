@@ -40,7 +40,8 @@ func (l *Loop) Hello(k *Client, f wire.Frame) {
 		return
 	}
 	k.Greet(h.AnswersPings)
-	o := &opening{Request: *q, nonce: h.Nonce, resume: h.Resume, comesBack: h.ComesBack}
+	o := &opening{Request: *q, nonce: h.Nonce, resume: h.Resume, comesBack: h.ComesBack,
+		rejoins: h.Rejoins}
 	if h.Resume != nil && h.Resume.Session == 0 {
 		o.resume = nil // ignore the unusable token and open a new session
 	}

@@ -29,6 +29,7 @@ type opening struct {
 	login      account.Identity // the player's login identity, such as a device id
 	grant      grid.Grant       // of the token, or of a login identity that is linked
 	comesBack  bool             // the client is reconnecting automatically
+	rejoins    bool             // see wire.Hello
 	// ended is a resume token for which no session was found. It is kept for a second attempt, in
 	// case the player's login turns out to belong to a different user id.
 	ended *wire.ResumeToken
@@ -119,7 +120,7 @@ func (l *Loop) openSession(k *Client) {
 		r := session.ResumeRequest{
 			User: k.User, Session: o.resume.Session, Origin: l.server.options.Origin,
 			Conn: k.Number(), Secret: session.SecretOf(o.resume.Secret[:]), Next: next,
-			Refresh: o.spend, RefreshUntil: o.spendUntil, Grant: o.grant,
+			Refresh: o.spend, RefreshUntil: o.spendUntil, Grant: o.grant, Rejoins: o.rejoins,
 		}
 		if o.move != nil {
 			r.Move = o.move.fingerprint()

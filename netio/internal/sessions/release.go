@@ -15,7 +15,7 @@ const reconnectWindow = 6 * time.Second
 
 // noticeExits updates the list of gateways that have exited. If the list has changed, it starts a
 // scan for players who have already reconnected from those gateways. Their old sessions are then
-// removed from matches, parties and matchmaking (see Loop.release).
+// released (see Loop.release).
 func (l *Loop) noticeExits() {
 	if l.server.options.Exited == nil {
 		return
@@ -59,13 +59,14 @@ func (l *Loop) missedRelease(k *Client) bool {
 	return k.Session.Opened() > l.exitNoticed-reconnectWindow.Microseconds()
 }
 
-// release frees the match memberships, party memberships and matchmaking tickets of the player's
-// old sessions on gateways that have exited. If the command fails, they are freed when those
-// gateways are declared dead.
+// release detaches or ends the player's old sessions on gateways that have exited, so that the new
+// one can take their seats. If the command fails, that happens when those gateways are declared
+// dead.
 func (l *Loop) release(k *Client) {
 	if len(l.exited) > 0 && !k.Is(conns.IsServer) {
 		_ = l.command(k.Number(), &k.User, session.KindRelease, &session.ReleaseRequest{
 			User: k.User, Origin: l.server.options.Origin, Conn: k.Number(),
-			Sent: time.Now().UnixMicro(), Exited: l.exited})
+			Sent: time.Now().UnixMicro(), Exited: l.exited,
+			Grace: l.server.options.Grace.Microseconds()})
 	}
 }

@@ -84,7 +84,7 @@ func TestBlockAfterMatchmaking(t *testing.T) {
 // release applies a request from c's gateway that reports another gateway as failed.
 func (w *world) release(c grid.Caller, sent int64, failed grid.Origin) {
 	w.shards.Command(w, grid.SlotOf(c.User[:]), session.KindRelease, &session.ReleaseRequest{
-		User: c.User, Origin: c.Origin, Conn: c.Conn, Sent: sent, Exited: grid.Fences{failed + 1}})
+		User: c.User, Origin: c.Origin, Conn: c.Conn, Sent: sent, Exited: grid.Fences{failed + 1}, Grace: 60e6})
 }
 
 // TestLateReleaseFromIsolatedNode covers a player who moved from the isolated node 3 to node 2. Node 3 considered node
@@ -119,8 +119,8 @@ func TestLateReleaseFromIsolatedNode(t *testing.T) {
 	}
 }
 
-// TestRelease checks that sessions which were connected to a lost node are removed from their parties and lose their
-// matchmaker tickets. Resumable sessions must not be ended.
+// TestRelease checks that sockets which were connected to a lost node are removed from their parties and lose their
+// matchmaker tickets. A resumable session is only away.
 func TestRelease(t *testing.T) {
 	inWorld(t, func(w *world) {
 		lost, resumable := w.connectAt("ada", 2, session.Secret{}), w.connectAt("ada", 2, session.Secret{1})
@@ -131,15 +131,16 @@ func TestRelease(t *testing.T) {
 		w.queue(lost)
 		w.release(healthy, healthy.Session.Opened(), lost.Origin)
 		p := must(w, healthy, party.Get, &party.Request{Party: team})
-		w.want("members", len(p.Members), 1)
+		w.want("members", len(p.Members), 2)
+		w.want("away members", len(p.Away), 1)
 		w.want("sessions", len(must(w, backend, session.List, &session.ListRequest{User: lost.User}).Sessions), 2)
 		w.want("leader", p.Leader, healthy.Session)
 		w.want("tickets", must(w, healthy, matchmaker.GetStats, &matchmaker.Request{}).Tickets, 0)
 	})
 }
 
-// TestReleaseAfterDeath covers a resumable session whose node was declared dead. When the player opens a new session,
-// the old one must leave its party and lose its matchmaker ticket.
+// TestReleaseAfterDeath covers a resumable session whose node was declared dead. It may belong to another device, so
+// it keeps its seat until a new session joins that party.
 func TestReleaseAfterDeath(t *testing.T) {
 	inWorld(t, func(w *world) {
 		bob, old := w.connect("bob"), w.connectAt("ada", 2, session.Secret{1})
@@ -152,8 +153,10 @@ func TestReleaseAfterDeath(t *testing.T) {
 			w.want("tickets", must(w, bob, matchmaker.GetStats, &matchmaker.Request{}).Tickets, tickets)
 		}
 		check(2, 1)
-		w.connect("ada")
-		check(1, 0)
+		ada := w.connect("ada")
+		check(2, 1)
+		w.want("join", w.joinParty(ada), fault.OK)
+		check(2, 1)
 	})
 }
 
