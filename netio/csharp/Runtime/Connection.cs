@@ -170,8 +170,8 @@ namespace Throng
             if (link.Reason != null) return link.Reason;
             var resume = _resume;
             var moving = Move.IsPossible(link.Address, Options) ? Moving.IfOffered : Moving.Never;
-            link.Greet(
-                Frames.HelloFrame(provider, credential, _nonce, resume, Welcome != null, Options.GameVersion, moving));
+            link.Greet(Frames.HelloFrame(provider, credential, _nonce, resume, Welcome != null, Options.GameVersion,
+                moving, Client.Departures.Rejoins));
             var error = await EndOf(link);
             if (link.Stage == Stage.SentHello && resume != null) ExpectLateHello(resume);
             return error;

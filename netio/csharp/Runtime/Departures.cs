@@ -29,6 +29,20 @@ namespace Throng
 
         private double Now => _client.Loop.Now;
 
+        /// <summary>The earlier run was in an authoritative match, and the game has not begun to join one.</summary>
+        public bool Rejoins
+        {
+            get
+            {
+                var connection = _client.Connection;
+                var hadSeat = connection.Welcome == null ? connection.Saved?.Streams.Any(IsSeat) == true
+                    : Unclaimed.Keys.Any(IsSeat);
+                return hadSeat && !_client.Streams.Keys.Any(IsSeat);
+            }
+        }
+
+        private static bool IsSeat(StreamId s) => s.Kind == StreamKind.Match && Match.IsAuthoritative(s.Id);
+
         public Task Leave(StreamId stream)
         {
             var sent = stream.Kind == StreamKind.Party ? _client.Party.LeaveAsync(stream.Id)
@@ -83,10 +97,7 @@ namespace Throng
             foreach (var stream in Recent.Keys.Where(s => Now > Recent[s]).ToArray()) Recent.Remove(stream);
             if (Now < _restoredAt + ClaimWithin) return;
             foreach (var stream in Unclaimed.Keys.Except(_client.Streams.Keys).ToArray())
-            {
-                var isSeat = stream.Kind == StreamKind.Match && Match.IsAuthoritative(stream.Id);
-                if (!isSeat || Now >= _restoredAt + ClaimSeatWithin) _ = Leave(stream);
-            }
+                if (!IsSeat(stream) || Now >= _restoredAt + ClaimSeatWithin) _ = Leave(stream);
         }
 
         private void LeaveIfStray(StreamId stream)

@@ -32,14 +32,14 @@ namespace Throng
         }
 
         public static byte[] HelloFrame(string provider, string credential, byte[] nonce, byte[]? resume,
-            bool reconnects, string? gameVersion, Moving moving)
+            bool reconnects, string? gameVersion, Moving moving, bool rejoins = false)
         {
-            var w = new Writer().Begin(Hello, 0, 1).Array(moving == Moving.Now ? 12 : 11);
+            var w = new Writer().Begin(Hello, 0, 1).Array(13);
             w.Number(Version).Number(Version);
             w.String(provider).Field("the login").String(credential).Bytes(nonce).String("throng-csharp");
             (resume == null ? w.Nil() : w.Bytes(resume)).Bool(true).Bool(reconnects);
             w.String(gameVersion ?? "").Bool(moving != Moving.Never);
-            if (moving == Moving.Now) w.Bool(true);
+            w.Bool(moving == Moving.Now).Bool(rejoins);
             return w.End().ToArray();
         }
 

@@ -33,6 +33,8 @@ export type State = "connected" | "reconnecting" | "closed";
 export interface ConnectionHandler {
   readonly saver: Saver;
   readonly activity: Activity;
+  /** The earlier run was in an authoritative match, and the game has not begun to join one. */
+  readonly rejoins: boolean;
   tick(): void;
   refused(message: string): void;
   connected(welcome: frames.Welcome): void;
@@ -205,6 +207,7 @@ export class Connection {
       nonce: this.nonce,
       resume,
       reconnects: !!this.welcome,
+      rejoins: this.handler.rejoins,
       gameVersion: this.login.options.gameVersion,
     });
     link.greet(hello);

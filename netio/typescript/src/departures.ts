@@ -14,6 +14,11 @@ const CLAIM_SEAT_WITHIN = 70_000;
 /** How long a server may still work on a join from a connection that was lost. */
 const LATE_JOIN_MAX = 30_000;
 
+/** Reports whether a stream belongs to an authoritative match. */
+export function isSeat(stream: StreamId): boolean {
+  return stream.startsWith("match:") && matchType(stream.slice(6)) === "authoritative";
+}
+
 /** A stream that the earlier run of the game had joined. */
 export interface Unclaimed {
   session: string;
@@ -75,8 +80,7 @@ export class Departures {
   tick(): void {
     for (const [stream, until] of this.recent) if (now() > until) this.recent.delete(stream);
     for (const stream of this.unclaimed.keys()) {
-      const isSeat = stream.startsWith("match:") && matchType(stream.slice(6)) === "authoritative";
-      const until = this.restoredAt + (isSeat ? CLAIM_SEAT_WITHIN : CLAIM_WITHIN);
+      const until = this.restoredAt + (isSeat(stream) ? CLAIM_SEAT_WITHIN : CLAIM_WITHIN);
       if (now() > until && !this.session.streams.has(stream)) void this.leave(stream);
     }
   }

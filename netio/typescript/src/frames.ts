@@ -50,21 +50,18 @@ export interface Hello {
   gameVersion?: string;
   /** The hello accepts an offer to move. */
   moves?: boolean;
+  /** The player stays away in the earlier run's matches, until the game joins one. */
+  rejoins?: boolean;
 }
 
 export const helloFrame = (h: Hello): Uint8Array<ArrayBuffer> =>
   frame(HELLO, 0, 1, (w) => {
-    w.array(h.moves ? 12 : 11)
-      .number(VERSION)
-      .number(VERSION)
-      .string(h.provider)
-      .field("the login")
-      .string(h.credential);
+    w.array(13).number(VERSION).number(VERSION).string(h.provider).field("the login").string(h.credential);
     w.bytes(h.nonce).string("throng-typescript");
     (h.resume ? w.bytes(h.resume) : w.nil()).bool(true).bool(h.reconnects);
     w.field("gameVersion").string(h.gameVersion || "");
     w.bool(true); // the client can move
-    if (h.moves) w.bool(true);
+    w.bool(!!h.moves).bool(!!h.rejoins);
   });
 
 export interface Welcome {

@@ -1,5 +1,5 @@
 import { Connection, type Options, type State } from "./connection.ts";
-import { Departures } from "./departures.ts";
+import { Departures, isSeat } from "./departures.ts";
 import { Emitter } from "./emitter.ts";
 import { ThrongError, toError } from "./errors.ts";
 import { MISSED, type Welcome } from "./frames.ts";
@@ -116,6 +116,11 @@ export class Session {
   get activity(): Activity {
     if ([...this.streams.values()].some((stream) => stream.realTime)) return "playing";
     return this.matchmaker.tickets.length > 0 || [...this.streams.keys()].some(isParty) ? "waiting" : "idle";
+  }
+
+  get rejoins(): boolean {
+    const earlier = this.epoch === 0 ? (this.saver.loaded?.streams ?? []) : [...this.departures.unclaimed.keys()];
+    return earlier.some(isSeat) && ![...this.streams.keys()].some(isSeat);
   }
 
   tick(): void {

@@ -72,10 +72,17 @@ func restart(t *testing.T, d *driver, s *server) {
 	if d.isForGames() {
 		p.gets(match+" "+party, "restored")
 	}
+	other.sees("presence party ", "away "+p.user, "back "+p.user)
+	if d.isForGames() {
+		p.hasSeats(match, "2") // a round trip through the match, which would have seen the player by now
+		if backs := other.events("match data 9 back "); len(backs) > 0 {
+			t.Errorf("the player is back before the game has joined again: %v", backs)
+		}
+	}
 	p.do("join", "match", match, "")
 	p.do("join", "party", party, "")
 	p.until("true", "leading")
-	p.sees("match data 9 back ", p.user) // sent before the game had joined again
+	p.sees("match data 9 back ", p.user)
 	p.playsWith(other, "match")
 	for _, prefix := range []string{"presence match ", "presence party ", "match data 9 "} {
 		other.sees(prefix, "away "+p.user, "back "+p.user)

@@ -10,6 +10,7 @@ signal pushed(kind: int, body: Reader)
 
 const Alarm := preload("alarm.gd")
 const Clock := preload("clock.gd")
+const Departures := preload("departures.gd")
 const Dialer := preload("dialer.gd")
 const Frames := preload("frames.gd")
 const Ids := preload("ids.gd")
@@ -38,6 +39,7 @@ var welcome: Frames.Welcome # the latest one
 var is_online := false
 var closed := ThrongCancel.new()
 var logout: ThrongError # replaces the goodbye with which the server confirms a logout
+var departures: Departures
 
 var _options: Options
 var _saved: SavedSession
@@ -194,6 +196,7 @@ func _greet() -> ThrongError:
 	hello.provider = login.provider
 	hello.credential = login.credential
 	hello.resume = _resume if _resume else _saved.read(login.credential)
+	hello.rejoins = departures.rejoins(PackedStringArray() if welcome else _saved.streams)
 	link.welcomed.connect(_on_welcomed)
 	link.received.connect(_on_received)
 	link.greet(hello.encode())

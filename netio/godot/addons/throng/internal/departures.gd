@@ -67,6 +67,13 @@ func was_present(stream: String) -> bool:
 	return unclaimed.has(stream) and unclaimed[stream].present
 
 
+# Returns true if the earlier run was in an authoritative match, and the game has not begun to join
+# one. The argument has that run's streams, unless restore has taken them over.
+func rejoins(saved_streams: PackedStringArray) -> bool:
+	var earlier: Array = Array(saved_streams) + unclaimed.keys()
+	return earlier.any(_is_seat) and not _joined.keys().any(_is_seat)
+
+
 func restore(saved: SavedSession, welcome: Frames.Welcome) -> void:
 	_restored_at = Clock.now()
 	for stream in saved.streams:
@@ -104,11 +111,13 @@ func tick() -> void:
 		if Clock.now() > recent[stream]:
 			recent.erase(stream)
 	for stream: String in unclaimed.keys():
-		var id := stream.trim_prefix("match:")
-		var is_seat := id != stream and Ids.is_authoritative(id)
-		var until := _restored_at + (CLAIM_SEAT_WITHIN if is_seat else CLAIM_WITHIN)
+		var until := _restored_at + (CLAIM_SEAT_WITHIN if _is_seat(stream) else CLAIM_WITHIN)
 		if Clock.now() > until and not _joined.has(stream):
 			leave(stream)
+
+
+func _is_seat(stream: String) -> bool:
+	return stream.begins_with("match:") and Ids.is_authoritative(stream.trim_prefix("match:"))
 
 
 func _leave_if_stray(stream: String) -> void:

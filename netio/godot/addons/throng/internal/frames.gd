@@ -40,10 +40,11 @@ class Hello:
 	var reconnects: bool # an automatic reconnect must not replace a newer login
 	var game_version: String
 	var moves: bool # it accepts an offer to move
+	var rejoins: bool # the player is away in the earlier run's matches, until the game joins one
 
 	func encode() -> PackedByteArray:
 		var w := Writer.new()
-		w.array(12 if moves else 11)
+		w.array(13)
 		w.number(VERSION)
 		w.number(VERSION)
 		w.string(provider)
@@ -58,8 +59,8 @@ class Hello:
 		w.boolean(reconnects)
 		w.string(game_version)
 		w.boolean(true) # the client can move
-		if moves:
-			w.boolean(true)
+		w.boolean(moves)
+		w.boolean(rejoins)
 		return w.data_array
 
 

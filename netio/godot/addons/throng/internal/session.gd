@@ -52,6 +52,7 @@ func _init(owner: ThrongClient, identity: ThrongIdentity, options: Options) -> v
 	api = ThrongApi.Operations.new(Sender.new(connection.requests))
 	internal = ThrongApi.Operations.new(Sender.new(connection.requests, true))
 	departures = Departures.new(api, streams)
+	connection.departures = departures
 	matchmaker = Matchmaker.new(connection, api, internal)
 	statuses = Statuses.new(connection, internal)
 
