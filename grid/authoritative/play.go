@@ -109,6 +109,7 @@ type seeker struct {
 	cannotCreate error   // why the params do not suffice for a new match
 	newMatch     grid.ID // the latest one that it has offered to the lobby
 	failedStarts int
+	isOffered    bool // the active version has the handler, and lets the caller play it
 
 	applicant *Applicant // the join attempt that will follow, if it is known
 	asksFirst bool       // a match must accept the applicant before it gives out seats
@@ -122,6 +123,8 @@ func (g gateway) play(ctx context.Context, c *grid.Caller, r *PlayRequest) (Play
 	}
 	var id grid.ID
 	switch {
+	case !s.isOffered:
+		id, err = s.findOwnSeats(ctx, r)
 	case r.NewCode:
 		id, err = s.createWithNewCode(ctx)
 	case r.Code != "":
@@ -173,14 +176,12 @@ func (g gateway) newSeeker(ctx context.Context, c *grid.Caller, r *PlayRequest) 
 	offer := g.Matches.Offer(r.Module)
 	seats := offer.Seats
 	isAllowed := offer.ToPlayers || c.Server
-	if seats == 0 || !isAllowed {
-		return nil, fault.New(fault.NotFound, "the game offers no match named %q", r.Module)
-	}
+	isOffered := seats > 0 && isAllowed
 	users, err := g.usersOf(ctx, c, r)
 	if err != nil {
 		return nil, err
 	}
-	if len(users) > seats {
+	if isOffered && len(users) > seats {
 		return nil, fault.New(fault.InvalidArgument, "%d players do not fit into a match for %d",
 			len(users), seats)
 	}
@@ -188,10 +189,13 @@ func (g gateway) newSeeker(ctx context.Context, c *grid.Caller, r *PlayRequest) 
 	if c.Server {
 		creator = users[0]
 	}
-	s := &seeker{gateway: g, creator: rate.Key(creator),
+	s := &seeker{gateway: g, creator: rate.Key(creator), isOffered: isOffered,
 		request: lobby.Request{Users: users, Skip: []grid.ID{r.Except},
 			Size: seats, Node: g.Matches.PlayersNode(ctx)},
 		create: CreateRequest{Module: r.Module, Params: cmp.Or(r.Params, "{}")}}
+	if !isOffered {
+		return s, nil
+	}
 	s.chooseApplicant(ctx, c, r)
 	s.chooseLobby(r, offer.By)
 	return s, s.chooseCreation(r)

@@ -31,6 +31,15 @@ func tableRules(module string) (authoritative.Rules, bool) {
 	return authoritative.Rules{MaxPlayers: int(module[len(module)-1] - '0'), Offered: true}, true
 }
 
+// rules returns the rules of the active version. The handler "table by mode 2" has a lobby for each mode.
+func (w *world) rules(module string) (authoritative.Rules, bool) {
+	r, _ := tableRules(module)
+	if strings.Contains(module, "by mode") {
+		r.MatchBy = []string{"mode"}
+	}
+	return r, !w.isRemoved.Load()
+}
+
 func (t *table) Rules() authoritative.Rules {
 	r, _ := tableRules(t.module)
 	return r

@@ -42,6 +42,8 @@ type world struct {
 	pushed journal
 
 	pushDelay      atomic.Int64 // how long a push takes to another node, in ns
+	isTapped       atomic.Bool  // node 3 gets the pushes too, and they take tapDelay to it
+	isRemoved      atomic.Bool  // a deploy has removed all handlers
 	lacksLease     atomic.Bool
 	passed         atomic.Int64 // the time that dealers have been told of, in ns
 	wasInterrupted atomic.Bool  // the input "falter" has failed once
@@ -75,7 +77,7 @@ func inWorld(t *testing.T, test func(*world)) {
 		w.leader.Store(1)
 		for n := range uint32(2) {
 			w.hosts[n+1] = authoritative.NewHost(authoritative.Options{Cluster: node{w, n + 1}, Gateways: w,
-				Open: w.open, Rules: tableRules, Clock: clock.Real(),
+				Open: w.open, Rules: w.rules, Clock: clock.Real(),
 				Log: slog.New(slog.NewTextHandler(&w.logs, nil))})
 		}
 		w.calls = w.shards.Client(func(s *grid.Services) { s.Matches = w.hosts[2] })
@@ -118,8 +120,17 @@ func (n node) Leads(s grid.Slot) (bool, bool) {
 
 func (node) Gateways(_ grid.Slot, _ []byte, out []uint32) []uint32 { return append(out, 2) }
 
-func (n node) AfterPushes(_ uint32, done func()) {
-	time.AfterFunc(time.Duration(n.pushDelay.Load()), done)
+const (
+	tappingNode = 3
+	tapDelay    = 250 * time.Millisecond
+)
+
+func (n node) AfterPushes(to uint32, done func()) {
+	delay := time.Duration(n.pushDelay.Load())
+	if to == tappingNode {
+		delay = tapDelay
+	}
+	time.AfterFunc(delay, done)
 }
 
 func (n node) Tell(to uint32, message []byte) {
@@ -138,7 +149,13 @@ func (n node) Call(to uint32, message []byte, done func([]byte, error)) {
 
 // Forward implements grid.Gateways.
 func (w *world) Forward(e *grid.Effects) {
-	for _, p := range e.Pushes {
+	for i, p := range e.Pushes {
+		if w.isTapped.Load() {
+			from := len(e.Nodes)
+			e.Nodes = append(e.Nodes, e.NodesOf(&p)...)
+			e.Nodes = append(e.Nodes, tappingNode)
+			e.Pushes[i].Nodes = grid.Span{From: uint32(from), To: uint32(len(e.Nodes))}
+		}
 		in := pack.NewCursor(e.Of(p.Body))
 		if p.Kind == match.KindDropped {
 			d, _ := match.DecodeDroppedEvent(&in)
@@ -248,7 +265,7 @@ func (w *world) open(module string, _ grid.ID, d authoritative.Dispatcher) (auth
 }
 
 func (c *counter) Init([]byte) (s authoritative.Settings, _ error) {
-	if s.Rate, s.Label = 10, `{"map":"cave"}`; c.module == "saved" {
+	if s.Rate, s.Label = 10, `{"map":"cave"}`; strings.Contains(c.module, "saved") {
 		s.Checkpoint = time.Second
 	}
 	return s, nil

@@ -23,7 +23,10 @@ func (s *Lobbies) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte,
 	return commands.Run(s, unknownCommand, t, kind, body, out)
 }
 
-var queries = grid.Handlers[*Lobbies]{kindHasOpen: grid.Query((*Lobbies).hasOpen)}
+var queries = grid.Handlers[*Lobbies]{
+	kindHasOpen: grid.Query((*Lobbies).hasOpen),
+	kindSeated:  grid.Query((*Lobbies).seated),
+}
 
 // Query implements grid.State.
 func (s *Lobbies) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
@@ -33,6 +36,19 @@ func (s *Lobbies) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 func (s *Lobbies) hasOpen(r Request) (call.BoolReply, error) {
 	e, err := s.choose(&r, s.matchOf)
 	return call.BoolReply{Yes: e != nil && len(e.others(r.Users)) > 0}, err
+}
+
+func (s *Lobbies) seated(r Request) (Assignment, error) {
+	e, err := seatedIn(&r, s.matchInFamily)
+	if err != nil || e == nil || !e.started {
+		return Assignment{}, err
+	}
+	for _, user := range r.Users {
+		if !e.has(user) {
+			return Assignment{}, nil
+		}
+	}
+	return Assignment{Match: e.id, Started: true}, nil
 }
 
 func (s *Lobbies) assign(t *grid.Turn, r Request) (Assignment, error) {

@@ -10,6 +10,7 @@
 //	Release  takes such seats back
 //	Report   comes from a match's slot, through its outbox, and lists the seats that are taken
 //	HasOpen  lets a match with a lone player find out whether there is another one to join
+//	Seated   finds the match of players whose handler a deploy has removed
 //
 // # Invariants
 //

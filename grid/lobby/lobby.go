@@ -41,6 +41,7 @@ const (
 	kindRelease grid.Kind = 0x2482
 	kindReport  grid.Kind = 0x2483
 	kindHasOpen grid.Kind = 0x2491 // a query
+	kindSeated  grid.Kind = 0x2492 // a query
 )
 
 const unknownCommand = "lobbies have no command"
@@ -128,6 +129,18 @@ func Find(ctx context.Context, calls grid.Calls, key string) (grid.ID, error) {
 func HasOpen(ctx context.Context, calls grid.Calls, r Request) (bool, error) {
 	has, err := call.Query[call.BoolReply](ctx, calls, slotOf(r.Lobby), kindHasOpen, r)
 	return has.Yes, err
+}
+
+// seatedLevel is the feature level from which lobbies answer kindSeated.
+const seatedLevel = 8
+
+// Seated returns a running match in which all of the users have seats, or else no match. It changes
+// nothing.
+func Seated(ctx context.Context, calls grid.Calls, r Request) (Assignment, error) {
+	if !calls.AtLevel(seatedLevel) {
+		return Assignment{}, nil
+	}
+	return call.Query[Assignment](ctx, calls, slotOf(r.Lobby), kindSeated, r)
 }
 
 // Refusal describes an assignment that has failed.
