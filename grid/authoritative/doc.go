@@ -67,6 +67,7 @@
 //	    never resumes. A request that arrives after the end can create a new one with the same id.
 //	I14 A seat is held in the match's running time, so downtime never counts against it.
 //	I15 A spectator has no seat, and gets only what is for everyone.
+//	I16 A match with checkpoints confirms a reserved seat only once a checkpoint has it.
 //
 // # Concurrency, failure and limits
 //

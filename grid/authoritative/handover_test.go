@@ -89,6 +89,21 @@ func TestTheNextHostWaitsForEarlierMessages(t *testing.T) {
 	})
 }
 
+func TestTheNextHostWaitsForANodeThatAPlayerMovesTo(t *testing.T) {
+	inWorld(t, func(w *world) {
+		id := w.create("saved")
+		ann := w.joined("ann", id)
+		w.isTapped.Store(true)
+		w.send(ann, id, "say first")
+		w.wantText(w.said(time.Second), "[first]")
+
+		w.lead(2)
+		w.send(ann, id, "say second")
+		w.wantText(w.said(tapDelay-time.Millisecond), "[]")
+		w.wantText(w.said(time.Second), "[second]")
+	})
+}
+
 func TestLastMessagesOfADurableMatchSurviveAMove(t *testing.T) {
 	inWorld(t, func(w *world) {
 		id, ann := w.seatedDealer("dealer durable")

@@ -63,10 +63,13 @@ func (k *keeper) update(now int64) {
 	}
 	outcome := make(chan error, 1)
 	k.outcome = outcome
+	reservations := l.offer.unsaved.take()
 	l.host.done.Go(func() {
 		l.host.awaitPushes(gateways)
+		err := l.host.store(c)
+		reservations.answer(err)
 		// The result comes before the notice, so that await does not block the loop.
-		outcome <- l.host.store(c)
+		outcome <- err
 		l.inbox.notify(saved)
 	})
 }

@@ -98,6 +98,7 @@ func (l *loop) run(begin func(*loop) error) {
 		return l.endErr
 	})
 	l.joins.retry()
+	l.offer.unsaved.take().answer(errNotOwner)
 	l.vacancy.leaveWaitingList()
 	l.host.load.Add(-l.ticker.load)
 	if l.isOver() {

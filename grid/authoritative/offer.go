@@ -15,6 +15,7 @@ type offer struct {
 	l *loop
 	// founders holds the users that Play has created the match for, until somebody joins.
 	founders []grid.ID
+	unsaved  reservations
 
 	mustReport     bool   // although the roster may not have changed
 	reported       uint64 // the roster's version

@@ -80,6 +80,10 @@ func (o *output) push(kind grid.Kind, appendEvent func([]byte) []byte, to []grid
 		o.effects.Select(grid.Only(nil, few...))
 	}
 	l.host.Gateways.Forward(&o.effects)
+	if pushes := o.effects.Pushes; len(pushes) > 0 {
+		// Forward has added the nodes that players are moving to, which need the same order.
+		o.nodes = append(o.nodes[:0], o.effects.NodesOf(&pushes[len(pushes)-1])...)
+	}
 	o.effects.Reset()
 }
 
@@ -116,6 +120,10 @@ func (o *output) answer(r request) {
 	reply, err := r.do(o.l)
 	if err == nil && !r.reads { // a refusal changes nothing, unless the handler has run
 		o.l.keeper.unsaved = true
+	}
+	// A durable match holds all of its replies, below.
+	if err == nil && !o.isHeld() && o.l.offer.holdReply(r.seats, r.done) {
+		return
 	}
 	if r.handsOver || !o.isHeld() {
 		r.done(reply, err)

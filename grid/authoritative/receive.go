@@ -137,11 +137,13 @@ func readRequest(what byte, in *pack.Cursor, n int) (r request, err error) {
 		var users []grid.ID
 		users, err = readIDs(in, n)
 		r.do = func(l *loop) ([]byte, error) { return nil, l.offer.assign(users) }
+		r.seats = users
 	case askAdmit:
 		var a admission
 		a, err = readAdmission(in, n)
 		r.do = func(l *loop) ([]byte, error) { return nil, l.offer.admit(&a) }
 		r.joiner = a.Session
+		r.seats = a.users
 	case askSignal:
 		data := string(in.String())
 		r.do = func(l *loop) ([]byte, error) { return l.signal(data) }

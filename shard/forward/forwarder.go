@@ -109,7 +109,7 @@ func (f *Forwarder) Stats() Stats {
 }
 
 // Forward delivers an entry's pushes locally and to other nodes. Pass it to grid.Shards.Listen.
-// It modifies the pushes of tapped streams.
+// It modifies the pushes of tapped streams, so that they list all nodes that they were sent to.
 func (f *Forwarder) Forward(e *grid.Effects) {
 	// Number the pushes first, so that a moving player sees the same numbers from both gateways.
 	f.taps.apply(e)
