@@ -252,6 +252,21 @@ func _connect_to(relayed: ThrongMatch, cancel: ThrongCancel) -> void:
 		await _join_room(relayed, cancel)
 	else:
 		await _join_room_of(relayed, cancel)
+		if game == relayed:
+			for member in relayed.members:
+				_check_addon(member)
+
+
+# An addon of 0.7.0 knows no room here, and marks the status of the host that it elects. Any member
+# can set that status, so it must not end this peer.
+func _check_addon(member: ThrongMember) -> void:
+	if not member.status.begins_with("[host]"):
+		return
+	if _room and _room._roster.by_session.has(member.session):
+		return
+	var text := "%s plays this match apart, with the addon of 0.7.0: that game must be updated"
+	var problem := ThrongError.new(ThrongError.Code.FAILED_PRECONDITION, text % member.username)
+	game._session.report(problem)
 
 
 func _listeners() -> Dictionary[Signal, Callable]:
@@ -261,6 +276,7 @@ func _listeners() -> Dictionary[Signal, Callable]:
 		listeners[_settings().changed] = _on_settings_changed
 	if game and game != _room:
 		listeners.merge({game._ticked: _tick, game._leaving: _leave, game.closed: _end})
+		listeners.merge({game.member_joined: _check_addon, game.member_updated: _check_addon})
 	return listeners
 
 

@@ -24,6 +24,7 @@ func _initialize() -> void:
 		_guests_know_each_others_members,
 		_match_hides_its_room,
 		_member_cannot_take_the_host_role,
+		_host_of_an_older_addon_is_reported,
 		_player_by_id_waits_for_a_host,
 		_waiting_player_replaces_a_leaving_host,
 		_leave_waits_for_the_last_packets,
@@ -186,6 +187,16 @@ func _member_cannot_take_the_host_role(table: Table, host: Seat, guest: Seat) ->
 	_check(second.error and second.error.reason == ThrongError.MATCH_CODE_TAKEN, str(second.error))
 	var error := await table.enter(table.add_seat(Seat.new(), await table.log_in()))
 	_check(not error and await table.until(func() -> bool: return host.api.get_peers().size() == 3), str(error))
+
+
+func _host_of_an_older_addon_is_reported(table: Table, host: Seat, _guest: Seat) -> void:
+	var errors: Array[ThrongError] = []
+	host.client.error_occurred.connect(errors.append)
+	var old := table.add_seat(Seat.new(), await table.log_in())
+	var game := await old.client.join_named_match(table.match_name)
+	await game.set_status("[host]")
+	var is_reported := await table.until(func() -> bool: return not errors.is_empty())
+	_check(is_reported and errors[0].message.contains("0.7.0"), "the errors are %s" % [errors])
 
 
 func _player_by_id_waits_for_a_host(table: Table, host: Seat, guest: Seat) -> void:
