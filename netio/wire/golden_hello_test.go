@@ -14,7 +14,8 @@ func helloVectors() goldens {
 	welcome := names("version", "user id", "requests max", "frame bytes max", "agent",
 		"session id", "resume token", "resumed", "streams", "tokens", "trace")
 	say := func(what, provider, credential string) golden {
-		h := &Hello{1, 1, provider, credential, []byte("0123456789abcdef"), "demo", nil, false, false, "", false, false}
+		h := &Hello{VersionMin: 1, VersionMax: 1, Provider: provider, Credential: credential,
+			Nonce: []byte("0123456789abcdef"), Agent: "demo"}
 		return golden{what, frameOf(KindHello, 0, 7, h.Append(nil)), hello}
 	}
 	const token = "header.claims.signature"

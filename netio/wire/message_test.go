@@ -20,8 +20,8 @@ type message interface {
 }
 
 func aHello() *Hello {
-	return &Hello{1, 2, ProviderCustom, "player-0001", []byte("12345678"), "test/1",
-		nil, false, false, "", false, false}
+	return &Hello{VersionMin: 1, VersionMax: 2, Provider: ProviderCustom, Credential: "player-0001",
+		Nonce: []byte("12345678"), Agent: "test/1"}
 }
 
 func aHelloWithPings() *Hello {
@@ -120,7 +120,7 @@ func TestMessagesGrowAtTheEnd(t *testing.T) {
 		optional := byte(0)
 		switch m := c.in.(type) { // Set the optional fields, or the extra field would be decoded as one of them.
 		case *Hello:
-			m.GameVersion, optional = "1.2", 4
+			m.Rejoins, optional = true, 7
 		case *Welcome:
 			m.SetBackAt, optional = 1, 1
 		}

@@ -147,6 +147,8 @@ func TestReleaseAfterDeath(t *testing.T) {
 		w.createParty(bob, true)
 		w.joinParty(old)
 		w.queue(old)
+		w.shards.Command(w, grid.SlotOf(old.User[:]), session.KindDetach, // as the sweep after a death does
+			&session.DetachRequest{User: old.User, Origin: old.Origin, Conn: old.Conn, Grace: 60e6})
 		w.shards.Fence(old.Origin)
 		check := func(members, tickets int) {
 			w.want("members", len(must(w, bob, party.Get, &party.Request{Party: team}).Members), members)
