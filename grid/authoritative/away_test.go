@@ -172,8 +172,8 @@ func TestReloadedPageIsAwayUntilItPlays(t *testing.T) {
 		id := ann.match
 		ann.Conn++
 		w.shards.Command(w, grid.SlotOf(ann.User[:]), session.KindResume, &session.ResumeRequest{User: ann.User,
-			Session: ann.Session, Origin: ann.Origin, Conn: ann.Conn, Secret: session.Secret{1}, Next: session.Secret{1},
-			Rejoins: true})
+			Session: ann.Session, Origin: ann.Origin, Conn: ann.Conn, Secret: session.Secret{1},
+			Next: session.Secret{1}, Rejoins: true})
 		w.pass(30 * time.Second)
 		w.wantText(w.presenceOf(ann.Caller, id), "away")
 		ann.play("table2")

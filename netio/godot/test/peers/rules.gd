@@ -189,9 +189,10 @@ func _member_cannot_take_the_host_role(table: Table, host: Seat, guest: Seat) ->
 	_check(not error and await table.until(func() -> bool: return host.api.get_peers().size() == 3), str(error))
 
 
-func _host_of_an_older_addon_is_reported(table: Table, host: Seat, _guest: Seat) -> void:
+func _host_of_an_older_addon_is_reported(table: Table, _host: Seat, _guest: Seat) -> void:
 	var errors: Array[ThrongError] = []
-	host.client.error_occurred.connect(errors.append)
+	for seat in table.seats:
+		seat.client.error_occurred.connect(errors.append)
 	var old := table.add_seat(Seat.new(), await table.log_in())
 	var game := await old.client.join_named_match(table.match_name)
 	await game.set_status("[host]")
