@@ -201,7 +201,13 @@ type RequestID struct {
 	Seq    uint64 // sequence number of the client's write; 0 disables deduplication
 	Low    uint64 // the client's lowest unanswered Seq: Low ≤ Seq < Low+RequestsMax
 	Mark   uint32 // hash of the request (MarkOf), used to detect reuse of Seq
+	// Lasting keeps the id for LastingTime instead of minutes. Only the server can set it, and it
+	// must be the same for all writes of a Client.
+	Lasting bool
 }
+
+// LastingTime is how long a retry is recognised if its RequestID is Lasting.
+const LastingTime = 7 * 24 * time.Hour
 
 // Errors for a retried write whose original result is no longer available. The write is not
 // executed again.

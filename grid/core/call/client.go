@@ -156,14 +156,14 @@ func (c *Client) Call(
 }
 
 // CallOnce is like Call, but takes an idempotency key as its last argument. Retrying a write with
-// the same key, on any node, does not apply it again unless its stored request ID has expired. Each
-// distinct request needs its own key.
+// the same key, on any node and within grid.LastingTime, does not apply it again. Each distinct
+// request needs its own key.
 func (c *Client) CallOnce(
 	ctx context.Context, caller grid.Caller, kind grid.Kind, q grid.Request, name grid.ID,
 ) ([]byte, error) {
 	fields := q.Append(nil)
-	return c.call(ctx, caller, kind, asked{fields: fields, n: q.Fields(),
-		id: grid.RequestID{Client: name, Seq: 1, Low: 1, Mark: grid.MarkOf(fields)}})
+	id := grid.RequestID{Client: name, Seq: 1, Low: 1, Mark: grid.MarkOf(fields), Lasting: true}
+	return c.call(ctx, caller, kind, asked{fields: fields, n: q.Fields(), id: id})
 }
 
 // call serves a request and records its metrics.

@@ -17,19 +17,27 @@ type Command struct {
 }
 
 // commandFields is the length of an encoded Command. Its elements are Slot, Kind, the four fields
-// of ID (Client, Seq, Low and Mark) and Body.
+// of ID (Client, Seq, Low and Mark) and Body. ID.Lasting follows only if it is set.
 const commandFields = 7
 
 // Append appends the command in its log format.
 func (c *Command) Append(b []byte) []byte {
-	b = pack.AppendArray(b, commandFields)
+	fields := commandFields
+	if c.ID.Lasting {
+		fields++
+	}
+	b = pack.AppendArray(b, fields)
 	b = pack.AppendUint(b, uint64(c.Slot))
 	b = pack.AppendUint(b, uint64(c.Kind))
 	b = pack.AppendBytes(b, c.ID.Client[:])
 	b = pack.AppendUint(b, c.ID.Seq)
 	b = pack.AppendUint(b, c.ID.Low)
 	b = pack.AppendUint(b, uint64(c.ID.Mark))
-	return append(b, c.Body...)
+	b = append(b, c.Body...)
+	if c.ID.Lasting {
+		b = pack.AppendBool(b, true)
+	}
+	return b
 }
 
 // mark returns a fingerprint for detecting a different request that reuses the request id. Hashing
@@ -43,6 +51,11 @@ func (c *Command) Decode(in *pack.Cursor) error {
 	c.ID.Seq, c.ID.Low = in.Uint(), in.Uint()
 	mark := in.Uint()
 	c.Body = in.Raw()
+	c.ID.Lasting = false
+	if more > 0 {
+		c.ID.Lasting = in.Bool()
+		more--
+	}
 	if err := in.End(more); err != nil {
 		return fmt.Errorf("decode a command: %w", err)
 	}

@@ -11,8 +11,9 @@ import (
 )
 
 const (
-	// bucketSpan is the granularity with which evicted clients expire, in microseconds.
-	bucketSpan = 60 * 1_000_000
+	// bucketsPerLife sets the granularity with which evicted clients expire. A lookup searches
+	// every bucket.
+	bucketsPerLife = 10
 	// evictedBytes is the approximate memory use of one evicted client.
 	evictedBytes = 32
 )
@@ -32,11 +33,13 @@ type bucket struct {
 	highest numberMap // sequence numbers, by the hash of the client id
 }
 
-// add records a client whose row is being evicted. Rows must be added in order of their last use.
-func (v *evicted) add(r *row) {
+// add records a client whose row is being evicted, for at least life microseconds after its last
+// use. Rows must be added in order of their last use.
+func (v *evicted) add(r *row, life int64) {
 	highest := max(r.low, 1) - 1
 	r.each(func(seq uint64, _ uint32, _ []byte) { highest = max(highest, seq) })
-	expiry := r.used - r.used%bucketSpan + bucketSpan + RowLife
+	span := life / bucketsPerLife
+	expiry := r.used - r.used%span + span + life
 	if n := len(v.buckets); n == 0 || v.buckets[n-1].expiry < expiry {
 		v.buckets = append(v.buckets, bucket{expiry, newNumberMap()})
 	}

@@ -72,7 +72,7 @@ func TestFullTableAdmitsNewClients(t *testing.T) {
 		s.runDue()
 	}
 	if r := &s.requests; s.ExpiryDue() != math.MaxInt64 || s.Sizes().Requests != (grid.Size{}) ||
-		r.pages != nil || r.index != nil || r.free != nil || s.now > RowLife+bucketSpan {
+		r.pages != nil || r.index != nil || r.free != nil || s.now > RowLife+RowLife/bucketsPerLife {
 		t.Errorf("at %d µs, %+v and %d pages remain", s.now, s.Sizes().Requests, len(r.pages))
 	}
 }

@@ -19,10 +19,12 @@ const (
 
 // ExpiryDue returns the logical time at which the slot needs a KindDue command to free expired
 // request ids, or math.MaxInt64 if it has none.
-func (s *Slot) ExpiryDue() int64 {
-	t, due := &s.requests, int64(math.MaxInt64)
+func (s *Slot) ExpiryDue() int64 { return min(s.requests.due(), s.lasting.due()) }
+
+func (t *requests) due() int64 {
+	due := int64(math.MaxInt64)
 	if t.oldest != 0 {
-		due = t.at(t.oldest-1).used + RowLife + expiryDelay
+		due = t.at(t.oldest-1).used + t.life() + expiryDelay
 	}
 	if t.evicted.count > 0 {
 		due = min(due, t.evicted.buckets[0].expiry)
@@ -30,11 +32,11 @@ func (s *Slot) ExpiryDue() int64 {
 	return due
 }
 
-// expire removes up to limit clients that have been idle for RowLife from the request table. It
+// expire removes up to limit clients that have been idle for t.life from the request table. It
 // also drops all expired entries of t.evicted.
 func (t *requests) expire(stamp int64, limit int) {
 	t.evicted.expire(stamp)
-	for ; limit > 0 && t.oldest != 0 && stamp-t.at(t.oldest-1).used >= RowLife; limit-- {
+	for ; limit > 0 && t.oldest != 0 && stamp-t.at(t.oldest-1).used >= t.life(); limit-- {
 		t.removeOldest()
 	}
 	if t.live*sparseRatio < int(t.count) {
@@ -58,7 +60,8 @@ func (t *requests) removeOldest() {
 // does not change the table's encoding.
 func (t *requests) shrink() {
 	old := *t
-	*t = requests{gen: old.gen, tableGen: old.gen, bytes: old.bytes, evicted: old.evicted}
+	*t = requests{lasts: old.lasts, gen: old.gen, tableGen: old.gen, bytes: old.bytes,
+		evicted: old.evicted}
 	for o := old.oldest; o != 0; o = old.at(o - 1).next {
 		from := old.at(o - 1)
 		to := t.writable(t.insert(from.client, from.low, from.used))

@@ -78,6 +78,7 @@ func (s *Slot) rewind(t *grid.Turn, at int64) {
 	s.outbox.now = at
 	s.versions.stamp, s.versions.touched = -1, allFeatures
 	s.requests.rewind(at)
+	s.lasting.rewind(at)
 	for _, f := range s.states {
 		if f, ok := f.(grid.RewoundState); ok {
 			f.Rewind(t, by)
@@ -102,6 +103,6 @@ func (t *requests) rewind(at int64) {
 	}
 	for i := range t.evicted.buckets {
 		b := &t.evicted.buckets[i]
-		b.expiry = min(b.expiry, at+RowLife+bucketSpan+int64(i))
+		b.expiry = min(b.expiry, at+t.life()+t.life()/bucketsPerLife+int64(i))
 	}
 }

@@ -104,9 +104,10 @@ func (s *Slot) AddSizes(z *Sizes) {
 			z.OldestUnarchived = earlier(z.OldestUnarchived, since)
 		}
 	}
-	requests := s.requestsSize()
+	recent, lasting := s.requests.size(), s.lasting.size()
 	outbox := grid.Size{Count: int64(s.outbox.count), Bytes: int64(s.outbox.bytes)}
-	z.Requests, z.FullestRequests = z.Requests.Plus(requests), larger(z.FullestRequests, requests)
+	z.Requests = z.Requests.Plus(recent).Plus(lasting)
+	z.FullestRequests = larger(z.FullestRequests, larger(recent, lasting))
 	z.Outbox, z.FullestOutbox = z.Outbox.Plus(outbox), larger(z.FullestOutbox, outbox)
 	s.outbox.queues.Scan(func(_ uint16, q *queue) bool {
 		z.OldestOutbox = earlier(z.OldestOutbox, int64(q.messages[0].sent)*1_000_000)
@@ -114,10 +115,10 @@ func (s *Slot) AddSizes(z *Sizes) {
 	})
 }
 
-func (s *Slot) requestsSize() grid.Size {
-	live, evicted := int64(s.requests.live), int64(s.requests.evicted.count)
+func (t *requests) size() grid.Size {
+	live, evicted := int64(t.live), int64(t.evicted.count)
 	return grid.Size{Count: live + evicted,
-		Bytes: live*rowBytes + evicted*evictedBytes + int64(s.requests.bytes)}
+		Bytes: live*rowBytes + evicted*evictedBytes + int64(t.bytes)}
 }
 
 // diskState is a feature's state that keeps some of its data on disk.
@@ -130,7 +131,7 @@ type diskState interface {
 // Bytes returns the approximate size of all the slot's data, in memory and on disk. It may run
 // concurrently with other reads, but not with Apply.
 func (s *Slot) Bytes() int64 {
-	all := s.requestsSize().Bytes + int64(s.outbox.bytes)
+	all := s.requests.size().Bytes + s.lasting.size().Bytes + int64(s.outbox.bytes)
 	for _, f := range s.states {
 		if f == nil {
 			continue

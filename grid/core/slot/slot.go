@@ -21,11 +21,14 @@ type Slot struct {
 	states
 	outbox   outbox
 	requests requests
+	lasting  requests // see tableOf
 	versions versions
 }
 
 // New returns an empty slot.
-func New() *Slot { return &Slot{outbox: outbox{applied: newNumberMap()}} }
+func New() *Slot {
+	return &Slot{outbox: outbox{applied: newNumberMap()}, lasting: requests{lasts: true}}
+}
 
 // Apply executes a command, given the timestamp of its log entry in microseconds. It appends the
 // outcome to out: a status byte (0, a fault.Code or grid.StatusRedirect) and a msgpack array. A
@@ -45,6 +48,7 @@ func (s *Slot) Apply(t *grid.Turn, at int64, c *Command, out []byte) []byte {
 	}
 	if c.Kind == KindDue && t.FeatureLevel >= expiryLevel {
 		s.requests.expire(s.stamp, expiresDueMax)
+		s.lasting.expire(s.stamp, expiresDueMax)
 	}
 	if c.Kind == kindRewind && t.FeatureLevel >= rewindLevel {
 		s.rewind(t, at)
@@ -55,7 +59,8 @@ func (s *Slot) Apply(t *grid.Turn, at int64, c *Command, out []byte) []byte {
 		return out
 	}
 	mark := c.mark()
-	o, prior, err := s.requests.admit(&c.ID, mark, s.stamp, t.FeatureLevel)
+	table := s.tableOf(&c.ID, t.FeatureLevel)
+	o, prior, err := table.admit(&c.ID, mark, s.stamp, t.FeatureLevel)
 	switch {
 	case err != nil:
 		return appendError(out, err)
@@ -65,7 +70,7 @@ func (s *Slot) Apply(t *grid.Turn, at int64, c *Command, out []byte) []byte {
 	from := len(out)
 	out, final := s.execute(t, c, out)
 	if final {
-		s.requests.record(o, c.ID.Seq, mark, out[from:])
+		table.record(o, c.ID.Seq, mark, out[from:])
 	}
 	return out
 }
@@ -171,7 +176,7 @@ func (s *Slot) Due() int64 {
 func (s *Slot) Clone() *Slot {
 	s.versions.advance(s.stamp)
 	return &Slot{stamp: s.stamp, states: s.states.clone(), versions: s.versions,
-		outbox: s.outbox.clone(), requests: s.requests.clone()}
+		outbox: s.outbox.clone(), requests: s.requests.clone(), lasting: s.lasting.clone()}
 }
 
 // Digest returns a hash of the slot's encoded state. Equal states have equal digests.

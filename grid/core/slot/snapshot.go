@@ -18,10 +18,14 @@ const (
 // Encode writes a snapshot of the slot's whole state.
 func (s *Slot) Encode(e *pack.Encoder) {
 	later, buckets := s.later(), len(s.requests.evicted.buckets)
+	lasts := s.lasting.live > 0 || s.lasting.evicted.count > 0
 	fields := headFields
-	if buckets > 0 {
+	switch {
+	case lasts:
+		fields += 4
+	case buckets > 0:
 		fields += 2
-	} else if len(later) > 0 {
+	case len(later) > 0:
 		fields++
 	}
 	b := pack.AppendArray(e.Begin(), fields)
@@ -34,13 +38,18 @@ func (s *Slot) Encode(e *pack.Encoder) {
 	if fields > headFields {
 		b = pack.AppendBytes(b, later)
 	}
-	if buckets > 0 {
+	if buckets > 0 || lasts {
 		b = pack.AppendUint(b, uint64(buckets))
+	}
+	if lasts {
+		b = pack.AppendUint(b, uint64(s.lasting.live))
+		b = pack.AppendUint(b, uint64(len(s.lasting.evicted.buckets)))
 	}
 	e.End(b)
 	s.encodeFeatures(e)
 	s.outbox.encode(e)
 	s.requests.encode(e)
+	s.lasting.encode(e)
 }
 
 // Decode reads one slot written by Encode and leaves any following data unread.
@@ -64,6 +73,12 @@ func Decode(d *pack.Decoder) (*Slot, error) {
 		buckets = in.Uint()
 		more--
 	}
+	var lastingRows, lastingBuckets uint64
+	if more > 1 {
+		lastingRows = in.Uint()
+		lastingBuckets = in.Uint()
+		more -= 2
+	}
 	if err := in.End(more); err != nil {
 		return nil, fmt.Errorf("decode a slot's head: %w", err)
 	}
@@ -78,6 +93,9 @@ func Decode(d *pack.Decoder) (*Slot, error) {
 	}
 	if err := s.requests.decode(d, rows, buckets); err != nil {
 		return nil, fmt.Errorf("decode request ids: %w", err)
+	}
+	if err := s.lasting.decode(d, lastingRows, lastingBuckets); err != nil {
+		return nil, fmt.Errorf("decode lasting request ids: %w", err)
 	}
 	return s, nil
 }

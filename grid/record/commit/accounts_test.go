@@ -53,6 +53,35 @@ func TestUnavailableAccounts(t *testing.T) {
 	})
 }
 
+func TestKeyLastsSevenDays(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		store, _ := memory.New(slot.Tables()...)
+		shards := commit.Over(slottest.New(),
+			commit.Options{Ops: slot.Ops(new(grid.Services)), Records: store, Clock: clock.Real()})
+		calls := call.New(call.Options{Shards: shards, Ops: slot.Ops, Now: clock.Nanos(),
+			Random: func(b []byte) { rand.Read(b) }})
+		payAfter := func(wait time.Duration) string {
+			time.Sleep(wait)
+			if err := commit.Expire(t.Context(), store, time.Now().UnixMicro()); err != nil {
+				t.Fatal(err)
+			}
+			reply, err := calls.CallOnce(t.Context(), grid.Caller{Server: true}, wallet.KindUpdate, &wallet.UpdateRequest{
+				Changes: []wallet.Change{{User: grid.ID{1}, Amounts: wallet.Amounts{"coins": 1}}}}, grid.ID{1})
+			if err != nil {
+				t.Fatal(err)
+			}
+			return string(reply)
+		}
+		first := payAfter(0)
+		if payAfter(grid.LastingTime) != first {
+			t.Error("the payment was repeated within seven days")
+		}
+		if payAfter(24*time.Hour) == first {
+			t.Error("the key has not expired after eight days")
+		}
+	})
+}
+
 // countingStore counts write transactions.
 type countingStore struct {
 	record.Store

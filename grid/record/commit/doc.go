@@ -36,6 +36,8 @@
 // Rows live for one to two periods after their last use, and clients stop retrying after half a
 // period. For each client's first write in a period, up to two expired rows are deleted. Expire
 // deletes the rest. No row expires just after an outage, because a job retries for that long.
+// The row of a request id that is Lasting is dated grid.LastingTime ahead. Like other rows, such
+// rows are limited by disk space: the gate refuses new writes, and nothing expires early.
 //
 // # Invariants
 //

@@ -14,6 +14,10 @@ import (
 // period is the resolution, in microseconds, at which a client's last write is recorded.
 const period = int64(10 * time.Minute / time.Microsecond)
 
+// lastingPeriods is added to the period of a write whose request id is Lasting, so that its row
+// expires that much later.
+const lastingPeriods = uint64(int64(grid.LastingTime/time.Microsecond) / period)
+
 // expiresMax is how many expired clients are deleted each time a client makes its first write in a
 // 10-minute period.
 const expiresMax = 2
@@ -44,6 +48,7 @@ type row struct {
 	period  uint64 // 10-minute period of the last write; 0 for a new client
 	kept    []outcome
 	changed bool
+	lasting bool
 }
 
 // outcome is the result of one write. A result loaded from the table is in outcome.stored, and a
@@ -84,7 +89,7 @@ func (t *rows) begin(requests []*request) {
 		if !known {
 			at = len(t.all)
 			t.at[id.Client] = at
-			t.all = append(t.all, row{client: id.Client})
+			t.all = append(t.all, row{client: id.Client, lasting: id.Lasting})
 			t.keys = append(t.keys, []record.Value{record.UUID(id.Client)})
 		}
 		t.of = append(t.of, at)
@@ -178,7 +183,6 @@ func (o *outcome) bytes(out []byte) []byte {
 // store saves the clients' new write results in the Outcomes table. The out argument holds the
 // batch's encoded results.
 func (t *rows) store(tx record.Tx, now int64, out []byte) error {
-	current := uint64(now / period)
 	t.renewed = 0
 	for i := range t.all {
 		r := &t.all[i]
@@ -186,6 +190,10 @@ func (t *rows) store(tx record.Tx, now int64, out []byte) error {
 			continue
 		}
 		key := t.keys[i]
+		current := uint64(now / period)
+		if r.lasting {
+			current += lastingPeriods
+		}
 		if r.period != current {
 			t.renewed++
 			if r.period != 0 {

@@ -88,8 +88,8 @@ type UpdateWalletRequest struct {
 	RequestID string `json:"request_id" audit:"detail"`
 }
 
-// updateWallet recognises a retry in two ways. An idempotency key covers concurrent requests, but
-// expires after minutes. A person may retry later, so the id is also looked for in the ledger.
+// updateWallet recognises a retry in two ways. An idempotency key covers the same request for seven
+// days. The id is also looked for in the ledger, which finds it with other amounts, or later.
 func updateWallet(c *route.Call, q *UpdateWalletRequest) (Wallet, error) {
 	_, err := affected(c, q.User)
 	err = cmp.Or(err, grid.CheckText("reason", q.Reason), grid.CheckText("request_id", q.RequestID))
