@@ -67,8 +67,8 @@ var (
 
 // These functions convert the arguments of callbacks.
 var (
-	Tournament = via[api.Tournament](nakama.NewTournament)
-	Purchase   = via[api.ValidatedPurchase](nakama.NewValidatedPurchase)
+	Tournament     = via[api.Tournament](nakama.NewTournament)
+	purchaseFields = via[api.ValidatedPurchase](nakama.NewValidatedPurchase)
 )
 
 // Subscription converts a subscription as it is at the given time.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/heroiclabs/nakama-common/api"
 	"github.com/heroiclabs/nakama-common/runtime"
+	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/purchase"
@@ -111,21 +112,46 @@ func (c *call) subscriptionGetByProductId(user, product string) *api.ValidatedSu
 	return c.subscription(ok(client.Subscription(c.ctx, idOf(user, "user"), product, now)))
 }
 
-// PurchaseGrant records a purchase that was validated without persist, changes its user's wallet
-// and writes objects, all in one transaction. It returns false if the purchase was already
-// recorded. Nakama does not have this method.
+// quantityField is the number of an unknown field of api.ValidatedPurchase, which has no quantity.
+const quantityField = 1000
+
+// Purchase converts a one-time purchase.
+func Purchase(p *purchase.Purchase) *api.ValidatedPurchase {
+	v := purchaseFields(p)
+	if units := p.Units(); units > 1 {
+		field := protowire.AppendTag(nil, quantityField, protowire.VarintType)
+		v.ProtoReflect().SetUnknown(protowire.AppendVarint(field, uint64(units)))
+	}
+	return v
+}
+
+// PurchaseQuantity returns how many units of its product a purchase has. Nakama does not have this
+// method.
+func (m *Module) PurchaseQuantity(v *api.ValidatedPurchase) int64 {
+	field := v.ProtoReflect().GetUnknown()
+	number, _, size := protowire.ConsumeTag(field)
+	if number != quantityField {
+		return 1
+	}
+	units, _ := protowire.ConsumeVarint(field[size:])
+	return int64(units)
+}
+
+// PurchaseGrant records a validated purchase, changes its user's wallet and writes objects, all in
+// one transaction. It returns false if the purchase was already granted, is refunded, or belongs to
+// another player. Nakama does not have this method.
 func (m *Module) PurchaseGrant(
 	ctx context.Context, v *api.ValidatedPurchase, changeset map[string]int64,
 	writes []*runtime.StorageWrite,
 ) (granted bool, err error) {
 	c := m.begin(ctx)
 	defer c.end(&err)
-	expect(v != nil && v.GetCreateTime().GetSeconds() == 0,
-		"expects a purchase that is not recorded yet: validate it with persist set to false")
+	expect(v != nil, "expects a validated purchase")
 	p := purchase.Purchase{Transaction: v.TransactionId, User: idOf(v.UserId, "user"),
 		Product: v.ProductId, Purchased: v.GetPurchaseTime().GetSeconds() * 1e6,
 		Environment: purchase.Environment(v.Environment), Response: v.ProviderResponse}
 	p.SetStore(int(v.Store))
+	p.SetUnits(int(m.PurchaseQuantity(v)))
 	if named, has := any(v).(interface{ GetProvider() string }); has { // since nakama-common 1.49
 		p.Provider = named.GetProvider()
 	}

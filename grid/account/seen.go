@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/binary"
 	"errors"
+	"math"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -17,6 +18,12 @@ import (
 // seenLevel is the feature level from which slots record the last day of play, and idle guests can
 // be removed.
 const seenLevel = 6
+
+// neverIdleLevel is the feature level from which kindUse with body.flag records lastDay.
+const neverIdleLevel = 8
+
+// lastDay stands in for the day of play of a user who must never count as idle.
+const lastDay = math.MaxUint32
 
 const (
 	kindUse      grid.Kind = 0x05c0 // records the day, and cancels a guest's pending removal
@@ -41,14 +48,18 @@ func (a *Accounts) day(user grid.ID) int64 {
 // Seen records the day, if the user has an account. Sessions call it through grid.Turn.Users.
 func (a *Accounts) Seen(t *grid.Turn, user grid.ID) {
 	today := DayOf(t.Stamp)
-	if t.FeatureLevel < seenLevel || a.day(user) == today {
+	if t.FeatureLevel < seenLevel || a.day(user) == today || a.day(user) == lastDay {
 		return
 	}
 	if _, found := a.users.get(string(user[:])); !found {
 		return
 	}
+	a.setDay(user, today)
+}
+
+func (a *Accounts) setDay(user grid.ID, day int64) {
 	var value [dayBytes]byte
-	binary.BigEndian.PutUint32(value[:], uint32(today))
+	binary.BigEndian.PutUint32(value[:], uint32(day))
 	a.seen.set(string(user[:]), string(value[:]))
 }
 
@@ -95,13 +106,26 @@ func (a *Accounts) lastSeen(q call.UserQuery) (dayReply, error) {
 }
 
 // use applies kindUse.
-func (a *Accounts) use(t *grid.Turn, x *Account, _ body) error {
+func (a *Accounts) use(t *grid.Turn, x *Account, r body) error {
 	if x.removal == locked {
 		return errRemoving
 	}
 	a.setRemoval(t, x, kept)
 	a.Seen(t, x.User)
+	if r.flag && t.FeatureLevel >= neverIdleLevel {
+		a.setDay(x.User, lastDay)
+	}
 	return nil
+}
+
+// NeverIdle keeps a user from ever being removed as an idle guest. It ignores an unknown user.
+func (c *Client) NeverIdle(ctx context.Context, user grid.ID) error {
+	r := body{user: user, flag: true}
+	_, err := c.Calls.Repeat(ctx, grid.SlotOf(user[:]), kindUse, r.append(nil))
+	if user == nobody || fault.CodeOf(err) == fault.NotFound {
+		return nil
+	}
+	return err
 }
 
 func (c *Client) use(ctx context.Context, user grid.ID) error {
@@ -137,7 +161,7 @@ func (c *Client) RecordSeen(ctx context.Context, users []grid.ID, now int64) err
 		},
 		Result: func(i int, reply []byte, err error) error {
 			last, err := call.Reply[dayReply](reply, err)
-			if last.day != DayOf(now) {
+			if last.day != DayOf(now) && last.day != lastDay {
 				outdated = append(outdated, users[i])
 			}
 			return err

@@ -99,14 +99,14 @@ func (b bundles) prepare(
 			return nil, out, err
 		}
 		body = pack.AppendUint(body, uint64(kind))
-		if _, body, err = op.Accept(c, &fields, size, body); err != nil {
-			return nil, out, err
-		}
-		if kind == purchase.KindRecord && c.Source.Function == "" {
+		if kind == purchase.KindRecord && c.Source.Function == "" && c.Cause != grid.CauseImport {
 			// A backend's later wallet changes are the purchase's grant, not corrections by hand.
 			granting := *c
 			granting.Cause = grid.CausePurchase
 			c = &granting
+		}
+		if _, body, err = op.Accept(c, &fields, size, body); err != nil {
+			return nil, out, err
 		}
 	}
 	return c.User[:], body, in.Err()

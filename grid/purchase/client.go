@@ -1,11 +1,13 @@
 package purchase
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 )
@@ -77,10 +79,17 @@ func (c Client) Validate(ctx context.Context, r *Receipt, persist bool) ([]Purch
 	if err != nil {
 		return nil, err
 	}
+	all = addUpRepeats(all)
 	for i := range all {
 		all[i].User = r.User
 	}
-	if persist {
+	if !persist {
+		// Retention finds no row for this purchase, and must not remove a guest who has paid.
+		accounts := account.Client{Calls: c.Calls}
+		if err := accounts.NeverIdle(ctx, r.User); err != nil {
+			return nil, err
+		}
+	} else {
 		stored, err := c.record(ctx, all...)
 		if err != nil {
 			return nil, err
@@ -89,6 +98,7 @@ func (c Client) Validate(ctx context.Context, r *Receipt, persist bool) ([]Purch
 			if p.Response = all[i].Response; !p.Subscription {
 				p.User = r.User // as in Nakama, a replayed receipt does not reveal its owner
 			}
+			p.Quantity = cmp.Or(p.Quantity, all[i].Quantity)
 			all[i].Variant = p.Variant
 			c.Stores.Acknowledge(ctx, &all[i], r)
 			all[i] = p

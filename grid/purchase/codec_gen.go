@@ -260,17 +260,26 @@ func purchaseOf(row *record.Row) (r Purchase) {
 
 // appendDocument appends the document of the row that stores r.
 func (r *Purchase) appendDocument(b []byte) []byte {
-	n := 5
+	n := 8
 	if !(len(r.Provider) > 0) {
 		n--
 	}
 	if !(r.Code != 0) {
 		n--
 	}
+	if !(r.Quantity != 0) {
+		n--
+	}
+	if !(r.Ungranted) {
+		n--
+	}
+	if !(r.unseen) {
+		n--
+	}
 	if !(r.refundedAlone) {
 		n--
 	}
-	b = pack.AppendMap(slices.Grow(b, 96+len(r.Response)+len(r.Notification)+len(r.Provider)), n)
+	b = pack.AppendMap(slices.Grow(b, 149+len(r.Response)+len(r.Notification)+len(r.Provider)), n)
 	b = pack.AppendString(b, "response")
 	b = pack.AppendString(b, r.Response)
 	b = pack.AppendString(b, "notification")
@@ -282,6 +291,18 @@ func (r *Purchase) appendDocument(b []byte) []byte {
 	if r.Code != 0 {
 		b = pack.AppendString(b, "code")
 		b = pack.AppendInt(b, int64(r.Code))
+	}
+	if r.Quantity != 0 {
+		b = pack.AppendString(b, "quantity")
+		b = pack.AppendInt(b, int64(r.Quantity))
+	}
+	if r.Ungranted {
+		b = pack.AppendString(b, "ungranted")
+		b = pack.AppendBool(b, r.Ungranted)
+	}
+	if r.unseen {
+		b = pack.AppendString(b, "unseen")
+		b = pack.AppendBool(b, r.unseen)
 	}
 	if r.refundedAlone {
 		b = pack.AppendString(b, "refunded_alone")
@@ -303,6 +324,12 @@ func (r *Purchase) decodeDocument(doc []byte) (err error) {
 			r.Provider = string(in.String())
 		case "code":
 			r.Code = int(in.Int())
+		case "quantity":
+			r.Quantity = int(in.Int())
+		case "ungranted":
+			r.Ungranted = in.Bool()
+		case "unseen":
+			r.unseen = in.Bool()
 		case "refunded_alone":
 			r.refundedAlone = in.Bool()
 		default:
@@ -336,6 +363,12 @@ func (r *Purchase) append(b []byte) []byte {
 	if len(r.Variant) > 0 {
 		n = 20
 	}
+	if r.Quantity != 0 {
+		n = 21
+	}
+	if r.Ungranted {
+		n = 22
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBool(b, r.Subscription)
 	b = pack.AppendString(b, r.Transaction)
@@ -366,6 +399,12 @@ func (r *Purchase) append(b []byte) []byte {
 	}
 	if n > 19 {
 		b = pack.AppendString(b, r.Variant)
+	}
+	if n > 20 {
+		b = pack.AppendInt(b, int64(r.Quantity))
+	}
+	if n > 21 {
+		b = pack.AppendBool(b, r.Ungranted)
 	}
 	return b
 }
@@ -403,6 +442,14 @@ func readPurchase(in *pack.Cursor) (r Purchase, err error) {
 			if more >= 1 {
 				more -= 1
 				r.Variant = string(in.String())
+				if more >= 1 {
+					more -= 1
+					r.Quantity = int(in.Int())
+					if more >= 1 {
+						more -= 1
+						r.Ungranted = in.Bool()
+					}
+				}
 			}
 		}
 	}
@@ -538,6 +585,56 @@ func (RecordRequest) Codec() pack.Codec[RecordRequest] {
 		Read: func(in *pack.Cursor, n int) (r RecordRequest, err error) {
 			err = r.read(in, n)
 			return r, err
+		},
+	}
+}
+
+// appendRecordCommand appends r to b as a msgpack array.
+func appendRecordCommand(b []byte, r recordCommand) []byte {
+	b = pack.AppendArray(b, 5)
+	b = pack.AppendArray(b, len(r.purchases))
+	for i := range r.purchases {
+		b = r.purchases[i].append(b)
+	}
+	b = pack.AppendBool(b, r.onlyNew)
+	b = pack.AppendBool(b, r.grants)
+	b = pack.AppendBool(b, r.reopens)
+	b = pack.AppendBool(b, r.tracks)
+	return b
+}
+
+// decodeRecordCommand decodes one recordCommand, skipping any fields that a later version added.
+func decodeRecordCommand(in *pack.Cursor) (r recordCommand, err error) {
+	more := in.Fields(5)
+	count := in.Array()
+	if count > BatchMax {
+		return r, fault.OverLimit(
+			"%d purchases in one request: use up to %d", count, BatchMax)
+	}
+	list := make([]Purchase, 0, count)
+	for range count {
+		var e Purchase
+		if e, err = readPurchase(in); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.purchases = list
+	r.onlyNew = in.Bool()
+	r.grants = in.Bool()
+	r.reopens = in.Bool()
+	r.tracks = in.Bool()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (recordCommand) Codec() pack.Codec[recordCommand] {
+	return pack.Codec[recordCommand]{
+		Append: appendRecordCommand,
+		Parse: func(b []byte) (r recordCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeRecordCommand(&in)
 		},
 	}
 }

@@ -15,7 +15,8 @@
 //
 // # Invariants
 //
-//	I1  At most one validation finds a purchase new. Rows are never deleted.
+//	I1  At most one validation finds a purchase new, and it is granted at most once, to its
+//	    owner. Only restoring the player starts both again. Rows are never deleted.
 //	I2  A row keeps its first owner. Deleting the account leaves it ownerless, and a
 //	    subscription then goes to the next player named in a report.
 //	I3  A refund ends only when the store reverses it or a subscription is paid again.

@@ -33,7 +33,7 @@ var Feature = grid.Feature{
 	Since:  3,
 	Events: []*event.Type{purchaseChanged, subscriptionChanged},
 	Ops: func(s grid.Services) []grid.Op {
-		save := grid.Committed(Record, unchanged, commitRecord)
+		save := grid.Committed(Record, recorder{&s}.prepare, commitRecord)
 		mark := grid.Committed(Deliver, unchanged, commitDeliver)
 		save.Reads, mark.Reads = grid.Reading(recordReads), grid.Reading(deliverReads)
 		list := List.ServedBy(readList, reader{s.Records}.list, appendListReply)

@@ -158,23 +158,25 @@ func markParallel(all []Purchase, now int64) {
 	}
 }
 
-// HasRepeats reports whether a receipt lists a one-time purchase twice.
-func HasRepeats(all []Purchase) bool {
+// addUpRepeats turns a product that a provider lists several times in one order into one purchase
+// with their total quantity.
+func addUpRepeats(all []Purchase) (distinct []Purchase) {
 	type identity struct {
 		order
 		product string
 	}
-	identities := map[identity]bool{}
-	for i := range all {
-		p := &all[i]
-		if p.Subscription {
+	places := map[identity]int{}
+	for _, p := range all {
+		key := identity{p.order(), p.Product}
+		adds := p.Store == Custom && !p.Subscription && p.Refunded == 0
+		if at, repeats := places[key]; adds && repeats {
+			distinct[at].SetUnits(distinct[at].Units() + p.Units())
 			continue
 		}
-		key := identity{p.order(), p.Product}
-		if identities[key] {
-			return true
+		if adds {
+			places[key] = len(distinct)
 		}
-		identities[key] = true
+		distinct = append(distinct, p)
 	}
-	return false
+	return distinct
 }

@@ -32,6 +32,7 @@ func (p *Purchase) merged(report *Purchase) Purchase {
 		}
 		m.mergeSubscription(report)
 	} else {
+		m.Quantity = cmp.Or(p.Quantity, report.Quantity)
 		m.mergeRefund(report)
 		m.noteRefundScope(report, p.Refunded)
 	}

@@ -1,6 +1,7 @@
 package purchase
 
 import (
+	"math"
 	"strings"
 	"unicode/utf8"
 
@@ -17,6 +18,8 @@ const (
 	BatchMax = 1000
 	// PageMax is the maximum number of purchases in one page of a list.
 	PageMax = 100
+
+	quantityMax = math.MaxInt32
 )
 
 // Store identifies an app store. The numbers of the built-in stores match Nakama's.
@@ -99,6 +102,15 @@ type Purchase struct {
 	// it empty for the first.
 	Variant string `codec:"omitempty" json:",omitempty"`
 
+	// Quantity is the number of units of a one-time purchase. It is omitted for a single unit.
+	Quantity int `codec:"omitempty" doc:"quantity,omitempty" json:",omitempty"`
+	// Ungranted is set by the server for a one-time purchase that is recorded without its goods.
+	// A purchase that was stored before feature level 8, or imported, counts as granted.
+	Ungranted bool `codec:"omitempty" doc:"ungranted,omitempty" json:",omitempty"`
+
+	// unseen makes the owner's next validation report the purchase as new. It is for games that
+	// grant the goods themselves, after a restore has removed those goods.
+	unseen bool `codec:"-" doc:"unseen,omitempty"`
 	// refundedAlone is set if a refund named this product, and not its whole order. Earlier
 	// releases knew only refunds of whole orders.
 	refundedAlone bool `codec:"-" doc:"refunded_alone,omitempty"`
@@ -107,6 +119,17 @@ type Purchase struct {
 
 // Active reports whether a subscription is paid for at the given time.
 func (p *Purchase) Active(now int64) bool { return p.Expires > now && p.Refunded == 0 }
+
+// Units returns how many units of the product were bought.
+func (p *Purchase) Units() int { return max(1, p.Quantity) }
+
+// SetUnits sets the quantity. A number below 2 means one unit.
+func (p *Purchase) SetUnits(n int) {
+	p.Quantity = 0
+	if n > 1 {
+		p.Quantity = n
+	}
+}
 
 // Check validates the fields of a purchase.
 func (p *Purchase) Check() error {
@@ -117,6 +140,8 @@ func (p *Purchase) Check() error {
 		return fault.OverLimit("a product ID must be text of at most %d bytes", IDBytesMax)
 	case p.Store > Custom || p.Environment > Production:
 		return invalid("unknown store %d or environment %d", p.Store, p.Environment)
+	case p.Quantity < 0 || p.Quantity > quantityMax:
+		return invalid("the quantity of a purchase must be between 1 and %d", quantityMax)
 	case !isText(p.Response, ResponseBytesMax) || !isText(p.Notification, ResponseBytesMax):
 		return fault.OverLimit(
 			"a store's response must be text of at most %d bytes", ResponseBytesMax)

@@ -9,7 +9,10 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-// ErrSeen rejects a RecordRequest with OnlyNew if one of its purchases is already recorded.
+// GrantLevel is the feature level from which a row stores a quantity and whether it was granted.
+const GrantLevel = 8
+
+// ErrSeen rejects a RecordRequest with OnlyNew if one of its purchases cannot be granted.
 var ErrSeen = fault.Define(fault.AlreadyExists, "purchase.seen", "the purchase is already recorded")
 
 // RecordRequest stores purchases that the caller has verified, or updates their stored state.
@@ -17,8 +20,28 @@ var ErrSeen = fault.Define(fault.AlreadyExists, "purchase.seen", "the purchase i
 //codec:generate request command read=.read required=1
 type RecordRequest struct {
 	Purchases []Purchase `codec:"checked,max=BatchMax"`
-	// OnlyNew makes the request, and a bundle that contains it, fail for a recorded purchase.
+	// OnlyNew makes the request, and a bundle that contains it, fail for a recorded purchase,
+	// unless that belongs to the same user and is neither granted nor refunded. It is then granted.
 	OnlyNew bool
+}
+
+// recordCommand is a RecordRequest as the server executes it.
+//
+//codec:generate command
+type recordCommand struct {
+	purchases []Purchase `codec:"max=BatchMax"`
+	onlyNew   bool
+	grants    bool // the goods are in the same transaction, or the caller grants them now
+	reopens   bool // the transaction removes the goods of these stored purchases
+	tracks    bool // GrantLevel is in force
+}
+
+type recorder struct{ services *grid.Services }
+
+func (x recorder) prepare(c *grid.Caller, r RecordRequest) (recordCommand, error) {
+	return recordCommand{purchases: r.Purchases, onlyNew: r.OnlyNew,
+		grants:  r.OnlyNew || c.Cause == grid.CausePurchase,
+		reopens: c.Cause == grid.CauseImport, tracks: x.services.AtLevel(GrantLevel)}, nil
 }
 
 func readChecked(in *pack.Cursor) (Purchase, error) {
@@ -32,14 +55,14 @@ func readChecked(in *pack.Cursor) (Purchase, error) {
 //codec:generate reply
 type RecordReply struct{ Purchases []Purchase }
 
-func recordReads(r RecordRequest, want func(*record.Table, ...record.Value)) {
+func recordReads(r recordCommand, want func(*record.Table, ...record.Value)) {
 	wantRows := func(p Purchase) {
 		for _, variant := range p.variants() {
 			p.Variant = variant
 			want(tableOf(p.Subscription), record.String(p.rowKey()))
 		}
 	}
-	for _, p := range r.Purchases {
+	for _, p := range r.purchases {
 		wantRows(p)
 		if other, ok := p.underOtherID(); ok {
 			wantRows(other)
@@ -47,12 +70,15 @@ func recordReads(r RecordRequest, want func(*record.Table, ...record.Value)) {
 	}
 }
 
-func commitRecord(tx record.Tx, now int64, r RecordRequest) (RecordReply, error) {
-	markParallel(r.Purchases, now)
-	for i := range r.Purchases {
-		p := &r.Purchases[i]
+func commitRecord(tx record.Tx, now int64, r recordCommand) (RecordReply, error) {
+	if r.reopens {
+		return RecordReply{}, reopen(tx, now, r.purchases)
+	}
+	markParallel(r.purchases, now)
+	for i := range r.purchases {
+		p := &r.purchases[i]
 		product := p.Product
-		if err := save(tx, now, p, r.OnlyNew); err != nil {
+		if err := r.save(tx, now, p); err != nil {
 			return RecordReply{}, err
 		}
 		if p.hasFixedProduct() {
@@ -62,11 +88,11 @@ func commitRecord(tx record.Tx, now int64, r RecordRequest) (RecordReply, error)
 			p.Response = "{}"
 		}
 	}
-	return RecordReply{r.Purchases}, nil
+	return RecordReply{r.purchases}, nil
 }
 
 // save merges p into its row, and replaces p with the result.
-func save(tx record.Tx, now int64, p *Purchase, onlyNew bool) error {
+func (r *recordCommand) save(tx record.Tx, now int64, p *Purchase) error {
 	old, err := p.find(tx)
 	if err != nil {
 		return err
@@ -76,6 +102,11 @@ func save(tx record.Tx, now int64, p *Purchase, onlyNew bool) error {
 	p.SeenBefore = false
 	if p.Notification == "" {
 		p.Response = cmp.Or(p.Response, "{}")
+	}
+	isReceipt := p.Notification == "" && !p.Subscription
+	p.Ungranted = r.tracks && isReceipt && !r.grants
+	if !r.tracks {
+		p.Quantity = 0
 	}
 	if old != nil && p.Notification == "" && old.Redeemable() {
 		p.mergeRefund(old)
@@ -88,17 +119,24 @@ func save(tx record.Tx, now int64, p *Purchase, onlyNew bool) error {
 			return err
 		}
 	}
+	claims := isReceipt && old != nil && old.isOwedTo(p)
 	switch {
-	case !mayRecord && onlyNew:
+	case !mayRecord && !claims && r.onlyNew:
 		return ErrSeen
 	case old != nil:
 		old.SeenBefore = true
 		*p = old.merged(p)
+		if claims {
+			p.Ungranted = !r.grants
+			p.SeenBefore = !old.unseen && !r.grants
+			p.unseen = false
+		}
 		if *p == *old {
 			return nil
 		}
 	case !mayRecord: // another player's order, which looks like any replayed receipt
 		p.SeenBefore = true
+		p.Ungranted = false
 		p.Updated = now
 		return nil
 	case p.Variant == "":
@@ -115,4 +153,31 @@ func save(tx record.Tx, now int64, p *Purchase, onlyNew bool) error {
 		return err
 	}
 	return tx.Put(tableOf(p.Subscription), p.Row())
+}
+
+// isOwedTo reports whether the user who presents a receipt is yet to get the goods of the stored
+// purchase p.
+func (p *Purchase) isOwedTo(receipt *Purchase) bool {
+	isOwner := p.User != (grid.ID{}) && p.User == receipt.User
+	return isOwner && p.Ungranted && p.Refunded == 0 && receipt.Refunded == 0
+}
+
+// reopen lets the owners of stored purchases have them granted again.
+func reopen(tx record.Tx, now int64, all []Purchase) error {
+	for i := range all {
+		p, err := get(tx, false, all[i].rowKey())
+		if err != nil {
+			return err
+		}
+		if p == nil || p.User != all[i].User {
+			continue
+		}
+		p.Ungranted = true
+		p.unseen = true
+		p.Updated = now
+		if err := tx.Put(Purchases, p.Row()); err != nil {
+			return err
+		}
+	}
+	return nil
 }

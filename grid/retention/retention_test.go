@@ -203,6 +203,29 @@ func (w *world) expectKept(users map[string]grid.ID) {
 	}
 }
 
+// oneReceipt is a store that confirms any receipt.
+type oneReceipt struct{ purchase.Stores }
+
+func (oneReceipt) Verify(context.Context, *purchase.Receipt) ([]purchase.Purchase, error) {
+	return []purchase.Purchase{{Transaction: "1", Product: "gems"}}, nil
+}
+
+func TestGuestWithUnrecordedPurchaseIsKept(t *testing.T) {
+	w := newWorld(t)
+	idle, buyer := w.guest("idle"), w.guest("buyer")
+	shop := purchase.Client{Calls: w.accounts.Calls, Stores: oneReceipt{}}
+	_, err := shop.Validate(t.Context(), &purchase.Receipt{User: buyer}, false)
+	w.must(err)
+	w.set(month)
+	w.live(1)
+	w.connect(buyer) // a later day of play must not replace the mark
+	w.disconnect(buyer)
+	w.live(40)
+	if w.exists(idle) || !w.exists(buyer) {
+		t.Errorf("the idle guest exists: %v; the buyer exists: %v", w.exists(idle), w.exists(buyer))
+	}
+}
+
 func TestOnlyIdleGuestsAreRemoved(t *testing.T) {
 	w, ctx := newWorld(t), t.Context()
 	idle := w.guest("idle")

@@ -33,6 +33,7 @@ type appleTransaction struct {
 	TransactionID, OriginalTransactionID              scalar
 	PurchaseDate, OriginalPurchaseDate                scalar
 	ExpiresDate, RevocationDate, SignedDate           scalar
+	Quantity                                          scalar
 }
 
 func (t *appleTransaction) purchase() purchase.Purchase {
@@ -41,7 +42,9 @@ func (t *appleTransaction) purchase() purchase.Purchase {
 		Purchased: t.PurchaseDate.micros(), Refunded: t.RevocationDate.micros(),
 		Expires: t.ExpiresDate.micros(), AsOf: t.SignedDate.micros(),
 		User: playerID(t.AppAccountToken)}
-	if p.Expires != 0 {
+	if p.Expires == 0 {
+		p.SetUnits(t.Quantity.number())
+	} else {
 		p.Subscription, p.Transaction = true, string(t.OriginalTransactionID)
 		p.Period, p.Purchased = p.Purchased, cmp.Or(t.OriginalPurchaseDate.micros(), p.Purchased)
 	}

@@ -40,6 +40,7 @@ type appleReceiptItem struct {
 	ExpiresDate           scalar `json:"expires_date_ms"`
 	RevocationDate        scalar `json:"cancellation_date_ms"`
 	SignedDate            scalar
+	Quantity              scalar
 }
 
 var appleReasons = map[int]string{21002: " The receipt is malformed.",

@@ -178,6 +178,7 @@ func (s session) fetchGooglePurchase(
 	var x struct {
 		googleAccount
 		PurchaseState, PurchaseType, PurchaseTimeMillis scalar
+		Quantity, RefundableQuantity                    scalar
 		ProductID                                       string
 	}
 	path := "products/" + r.ProductID + "/tokens/" + r.PurchaseToken
@@ -188,9 +189,12 @@ func (s session) fetchGooglePurchase(
 	if x.ProductID != "" && x.ProductID != r.ProductID {
 		return nil, errOtherProduct
 	}
-	return []purchase.Purchase{{Store: purchase.Google, Transaction: r.PurchaseToken,
+	p := purchase.Purchase{Store: purchase.Google, Transaction: r.PurchaseToken,
 		Product: r.ProductID, Purchased: x.PurchaseTimeMillis.micros(), Response: text,
-		Environment: environment(x.PurchaseType == "0"), User: x.player()}}, nil
+		Environment: environment(x.PurchaseType == "0"), User: x.player()}
+	// Units that were refunded before the validation must not be granted.
+	p.SetUnits(cmp.Or(x.RefundableQuantity.number(), x.Quantity.number()))
+	return []purchase.Purchase{p}, nil
 }
 
 func (s session) checkState(state scalar) error {
@@ -230,10 +234,13 @@ func (s session) fetchGoogleProducts(
 		if len(x.ProductLineItem) > 1 {
 			id = purchase.ItemID(id, item.ProductID)
 		}
-		all = append(all, purchase.Purchase{Store: purchase.Google, Transaction: id,
+		p := purchase.Purchase{Store: purchase.Google, Transaction: id,
 			Product: item.ProductID, User: x.player(), Response: text,
 			Environment: environment(x.TestPurchaseContext != nil),
-			Purchased:   max(x.PurchaseCompletionTime.UnixMicro(), 0)})
+			Purchased:   max(x.PurchaseCompletionTime.UnixMicro(), 0)}
+		units := item.ProductOfferDetails
+		p.SetUnits(cmp.Or(units.RefundableQuantity, units.Quantity))
+		all = append(all, p)
 	}
 	return x, all, nil
 }

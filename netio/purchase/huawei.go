@@ -25,6 +25,7 @@ const (
 type huaweiPurchase struct {
 	ProductID, PurchaseToken                                     string
 	Kind, AccountFlag, PurchaseState, PurchaseType, PurchaseTime scalar
+	Quantity                                                     scalar
 }
 
 var huaweiReasons = map[string]string{"5": "Huawei does not accept the token or product.",
@@ -90,7 +91,9 @@ func (s session) verifyHuawei(
 		return nil, purchase.Refusal("State: %s. The purchase is unpaid, cancelled or refunded.",
 			p.PurchaseState)
 	}
-	return []purchase.Purchase{{Store: purchase.Huawei, Transaction: p.PurchaseToken,
+	bought := purchase.Purchase{Store: purchase.Huawei, Transaction: p.PurchaseToken,
 		Product: p.ProductID, Purchased: p.PurchaseTime.micros(), Response: r.body,
-		Environment: environment(p.PurchaseType == "0" || claimed.PurchaseType == "0")}}, nil
+		Environment: environment(p.PurchaseType == "0" || claimed.PurchaseType == "0")}
+	bought.SetUnits(p.Quantity.number())
+	return []purchase.Purchase{bought}, nil
 }

@@ -100,6 +100,12 @@ func (s *scalar) UnmarshalJSON(text []byte) error {
 	return json.Unmarshal(text, (*json.Number)(s))
 }
 
+// number returns 0 for a missing or invalid integer.
+func (s scalar) number() int {
+	n, _ := strconv.Atoi(string(s))
+	return n
+}
+
 // micros converts Unix milliseconds to microseconds. It returns 0 for a missing or invalid time.
 func (s scalar) micros() int64 {
 	if millis, _ := strconv.ParseFloat(string(s), 64); millis > 0 && millis < 1e15 {

@@ -14,7 +14,6 @@ package purchase
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"net/http"
 	"slices"
@@ -83,16 +82,11 @@ func (s *Stores) session(store purchase.Store, override purchase.Credentials) se
 	return session{s, s.settings.Load(), store, override}
 }
 
-var errRepeated = errors.New("it is granted once: give each unit its own transaction ID")
-
 // Verify implements purchase.Stores.
 func (s *Stores) Verify(ctx context.Context, r *purchase.Receipt) ([]purchase.Purchase, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	all, err := s.session(r.Store, r.Credentials).verify(ctx, r)
-	if err == nil && purchase.HasRepeats(all) {
-		s.warn(r.Store, "a receipt lists the same product of an order twice", errRepeated)
-	}
 	s.count(r.Store, func(x *Stats) { x.Receipts.add(err) })
 	if fault.CodeOf(err) == fault.Unavailable && err != errPending {
 		s.warn(r.Store, "a receipt could not be verified", err)

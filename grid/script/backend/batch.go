@@ -17,12 +17,14 @@ import (
 // Batch is a set of writes that commit atomically, in the order of the struct's fields. It may hold
 // more wallets and objects than a single request allows.
 type Batch struct {
-	// Purchase is optional. If it is already recorded, the batch fails with purchase.ErrSeen.
+	// Purchase is optional. If it cannot be granted, the batch fails with purchase.ErrSeen.
 	Purchase *purchase.Purchase
 	Wallets  []wallet.Change
 	Writes   []storage.Object
 	Deletes  []storage.ObjectID
 	Profiles []profile.UpdateRequest
+	// Reopened lists the stored purchases whose goods a batch from PlanRestore removes.
+	Reopened []purchase.Purchase
 
 	replacement *wallet.Change // if set, it is sent in place of the only change in Wallets
 	cause       grid.Cause
@@ -76,6 +78,9 @@ func (c Client) Commit(ctx context.Context, b *Batch) (result BatchResult, err e
 	}
 	for i := range b.Profiles {
 		parts = append(parts, bundle.Of(profile.Update, &b.Profiles[i]))
+	}
+	for chunk := range slices.Chunk(b.Reopened, purchase.BatchMax) {
+		parts = append(parts, bundle.Of(purchase.Record, &purchase.RecordRequest{Purchases: chunk}))
 	}
 	if len(parts) == 0 {
 		return result, nil

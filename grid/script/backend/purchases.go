@@ -20,7 +20,7 @@ func (a *API) Validate(
 }
 
 // Grant records a purchase, adds to its user's wallet and writes objects, in one transaction. It
-// returns false if the purchase was already recorded.
+// returns false if the purchase was already granted, is refunded, or belongs to another user.
 func (a *API) Grant(
 	ctx context.Context, p *purchase.Purchase, amounts wallet.Amounts, writes []storage.Object,
 ) (bool, error) {

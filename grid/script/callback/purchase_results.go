@@ -90,6 +90,9 @@ func (f *resultFields) purchase(subscription bool) purchase.Purchase {
 		p.Expires = f.micros("expiry_time")
 	} else {
 		p.Transaction = f.text("transaction_id")
+		units := f.field("quantity", nk.KindNumber).Number
+		f.expect(units >= 0 && units == float64(int32(units)), "quantity", "a whole number")
+		p.SetUnits(int(units))
 	}
 	if name := f.text("environment"); name != "" {
 		var known bool

@@ -50,7 +50,7 @@ func (h *Host) Purchase(p *purchase.Purchase) Record {
 	if p.Subscription {
 		return subscriptionFields(new(nakama.NewValidatedSubscription(p, h.Now().UnixMicro())))
 	}
-	return purchaseFields(p)
+	return append(purchaseFields(p), Field{"quantity", p.Units()})
 }
 
 // StoredPurchase is like Purchase, but refund_time is 0 instead of nil if there was no refund, as
@@ -170,7 +170,7 @@ func listPurchases(what string) func(Call) {
 
 // nk.purchase_grant(purchase: ValidatedPurchase, changeset?: {[currency: string]: number},
 // writes?: StorageWriteRequest[]): boolean - Records a purchase and grants its goods atomically.
-// Returns false if it was already recorded.
+// Returns false if it was already granted, is refunded, or belongs to another player.
 // Differs: Throng only: records a purchase and [grants its
 // goods](../howto/purchases.md#grant-the-goods) in one transaction
 func purchaseGrant(c Call) {
@@ -182,8 +182,6 @@ func purchaseGrant(c Call) {
 
 // readPurchase reads an element of validated_purchases.
 func readPurchase(f fields) *purchase.Purchase {
-	f.c.expect(f.number("create_time", 0) == 0, f.n,
-		"expects a purchase that is not recorded yet: validate it with persist set to false")
 	store := storeNumber(f.required("store"))
 	f.expect(store >= 0, "store", "a name such as "+storeNames[0])
 	environment, known := ParseEnvironment(f.required("environment"))
@@ -193,5 +191,6 @@ func readPurchase(f fields) *purchase.Purchase {
 		Provider: f.optional("provider"), Environment: environment,
 		Response: f.optional("provider_response")}
 	p.SetStore(store)
+	p.SetUnits(int(f.number("quantity", 1)))
 	return p
 }

@@ -56,6 +56,7 @@ type exported struct {
 		Score, Subscore int64
 	} `json:"records"`
 	Friends, Groups []exportedRelation
+	Purchases       []exportedPurchase
 }
 
 type exportedRelation struct {
@@ -301,6 +302,9 @@ func (r *restorer) data() error {
 	}
 	for _, o := range b.Deletes {
 		r.changed("delete the object %q in %q", o.Key, o.Collection)
+	}
+	if b.Reopened, err = r.laterPurchases(); err != nil {
+		return err
 	}
 	return r.do(func() error { return errorOf(server.Commit(r, b)) })
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/core/slot/slottest"
 	"github.com/thronggrid/throng/grid/friend"
+	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/tombstone"
 	"github.com/thronggrid/throng/netio/admin/game/export"
 	"github.com/thronggrid/throng/netio/admin/route"
@@ -53,6 +54,44 @@ func TestImportWithoutTombstone(t *testing.T) {
 			if strings.Contains(now, part) != want {
 				t.Errorf("trust %v: want %s to be there: %v\n%s", trust, part, want, now)
 			}
+		}
+	}
+}
+
+func TestImportReopensLaterPurchases(t *testing.T) {
+	c := &route.Call{Context: t.Context()}
+	for _, g := range route.Grants {
+		c.Actor.Scopes = append(c.Actor.Scopes, g.Scope)
+	}
+	calls := slottest.New().Client(func(s *grid.Services) {
+		c.Records = s.Records
+		c.Services = []any{s}
+	})
+	c.Calls = calls
+	ann := slottest.SignUp(t, calls, "ann").User
+	record := func(id string, grant bool) (isNew bool) {
+		reply, err := route.Do(c, purchase.Record, &purchase.RecordRequest{OnlyNew: grant,
+			Purchases: []purchase.Purchase{{Transaction: id, User: ann, Product: "gems", Store: purchase.Google}}})
+		return err == nil && !reply.Purchases[0].SeenBefore
+	}
+	record("earlier", true)
+	record("granted later", false)
+	who, err := route.Do(c, account.Find, &account.FindRequest{User: ann})
+	slottest.Must(t, err)
+	var file strings.Builder
+	noCallbacks := func(*purchase.Purchase) ([]*purchase.Notification, error) { return nil, nil }
+	slottest.Must(t, export.Write(&file, sourceOf(c), noCallbacks, &who))
+	record("granted later", true)
+	record("later", true)
+	record("granted by the game", false)
+
+	slottest.Must(t, errorOf(importPlayer(c, &ImportPlayerRequest{Export: file.String()})))
+	if record("earlier", true) {
+		t.Error("a purchase whose goods are in the export was granted again")
+	}
+	for id, grant := range map[string]bool{"granted later": true, "later": true, "granted by the game": false} {
+		if first, second := record(id, grant), record(id, grant); !first || second {
+			t.Errorf("the purchase %q pays: %v, and then %v", id, first, second)
 		}
 	}
 }

@@ -61,6 +61,9 @@ func (w typeWriter) members(t reflect.Type) (all []string) {
 		}
 		all = append(all, name+": "+typ)
 	}
+	if t == reflect.TypeFor[nakama.ValidatedPurchase]() { // Nakama's message has no such field
+		all = append(all, "quantity: number")
+	}
 	return all
 }
 

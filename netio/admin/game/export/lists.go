@@ -219,7 +219,9 @@ func (o exporter) purchases(
 				items = append(items, struct {
 					nakama.ValidatedPurchase
 					undelivered
-				}{nakama.NewValidatedPurchase(&p), u})
+					Quantity  int  `json:"quantity,omitempty"`
+					Ungranted bool `json:"ungranted,omitempty"`
+				}{nakama.NewValidatedPurchase(&p), u, p.Quantity, p.Ungranted})
 			}
 		}
 		return items, page.Next, err
