@@ -65,9 +65,8 @@ func (c *call) explainOverdraft(err error, changes []wallet.Change) error {
 func (c *call) walletsUpdate(
 	updates []*runtime.WalletUpdate, ledger bool,
 ) []*runtime.WalletUpdateResult {
-	c.missing = errUser
 	changes := c.changesOf(updates, ledger)
-	all, err := c.api.ChangeWallets(c.ctx, changes)
+	all, err := c.api.ChangeWalletsOfPlayers(c.ctx, changes)
 	return each(ok(all, c.explainOverdraft(err, changes)), toBalance)
 }
 
@@ -77,7 +76,10 @@ func (c *call) walletUpdate(
 	userID string, changeset map[string]int64, metadata map[string]any, ledger bool,
 ) (updated, previous map[string]int64) {
 	u := &runtime.WalletUpdate{UserID: userID, Changeset: changeset, Metadata: metadata}
-	r := c.walletsUpdate([]*runtime.WalletUpdate{u}, ledger)[0]
+	c.missing = errUser
+	changes := c.changesOf([]*runtime.WalletUpdate{u}, ledger)
+	all, err := c.api.ChangeWallets(c.ctx, changes)
+	r := ok(all, c.explainOverdraft(err, changes))[0]
 	return r.Updated, r.Previous
 }
 

@@ -135,6 +135,25 @@ func (c *Client) Rename(ctx context.Context, user grid.ID, name string) error {
 	return err
 }
 
+// Reservation holds a username for a user, for ReservedFor.
+type Reservation struct{ held body }
+
+// ReserveName keeps other users from taking a username, so that a later Rename to it succeeds.
+func (c *Client) ReserveName(ctx context.Context, user grid.ID, name string) (Reservation, error) {
+	if err := CheckName(name); err != nil {
+		return Reservation{}, err
+	}
+	r := body{user: user, handle: nameHandle(name)}
+	err := c.hold(ctx, &r)
+	return Reservation{r}, err
+}
+
+// Cancel ends a reservation early, unless another request of its user needs the name too.
+func (c *Client) Cancel(ctx context.Context, r Reservation) error {
+	_, err := c.Calls.Repeat(ctx, r.held.handle.slot(), KindSettle, r.held.append(nil))
+	return err
+}
+
 // SetDisplayName sets a user's display name. An empty name clears it.
 func (c *Client) SetDisplayName(ctx context.Context, user grid.ID, name string) error {
 	if err := (grid.Names{DisplayName: name}).Check(); err != nil {

@@ -76,23 +76,21 @@ func (c *AccountChange) changesProfile() bool {
 	return c.UpdateRequest != profile.UpdateRequest{User: c.User}
 }
 
-// UpdateAccount validates all fields before it changes any. It changes the username first, because
-// that step fails if the name is already in use. Like Nakama, it returns no error if the account
-// does not exist.
+// UpdateAccount changes all fields or none. Like Nakama, it returns no error if the account does
+// not exist.
 func (a *API) UpdateAccount(ctx context.Context, c *AccountChange) (found bool, err error) {
 	if _, err := a.FindAccount(ctx, c.User); err != nil {
 		return false, IgnoreMissing(err)
 	}
-	if err = c.Check(); err == nil && c.DisplayName != nil {
-		err = grid.Names{DisplayName: *c.DisplayName}.Check()
+	if err := cmp.Or(c.Check(), c.checkDisplayName()); err != nil {
+		return true, err
 	}
-	if err == nil {
-		err = a.rename(ctx, c)
+	if !c.changesProfile() {
+		return true, a.rename(ctx, c)
 	}
-	if err == nil && c.changesProfile() {
-		err = run(ctx, a, profile.Update, &c.UpdateRequest)
-	}
-	return true, err
+	return true, a.withNames(ctx, []AccountChange{*c}, func() error {
+		return run(ctx, a, profile.Update, &c.UpdateRequest)
+	})
 }
 
 // MergeMetadata merges a JSON object into an account's metadata, if the account exists.
@@ -101,33 +99,22 @@ func (a *API) MergeMetadata(ctx context.Context, user grid.ID, keys string) (fou
 	return err == nil, IgnoreMissing(err)
 }
 
-func (a *API) rename(ctx context.Context, c *AccountChange) (err error) {
-	if c.Username != nil && *c.Username != "" {
-		err = run(ctx, a, account.Rename, &account.RenameRequest{User: c.User, Name: *c.Username})
-	}
-	if err == nil && c.DisplayName != nil {
-		r := account.RenameRequest{User: c.User, Name: *c.DisplayName}
-		err = run(ctx, a, account.DisplayName, &r)
-	}
-	return err
-}
-
-// MultiUpdate commits a batch together with the changes to profiles. It changes names after the
-// transaction, because they are stored outside it.
+// MultiUpdate commits a batch together with the changes to accounts. It removes the wallet changes
+// of deleted players from the batch, as ChangeWalletsOfPlayers does.
 func (a *API) MultiUpdate(
 	ctx context.Context, b *Batch, accounts []AccountChange,
-) (BatchResult, error) {
+) (result BatchResult, err error) {
 	for i := range accounts {
 		if c := &accounts[i]; c.changesProfile() {
 			b.Profiles = append(b.Profiles, c.UpdateRequest)
 		}
 	}
-	result, err := a.Commit(ctx, b)
-	for i := 0; i < len(accounts) && err == nil; i++ {
-		if err = a.rename(ctx, &accounts[i]); err != nil {
-			err = wrap("all is done but names", err)
-		}
-	}
+	err = a.withNames(ctx, accounts, func() error {
+		return a.skippingDeleted(ctx, &b.Wallets, func() (err error) {
+			result, err = a.Commit(ctx, b)
+			return err
+		})
+	})
 	return result, err
 }
 

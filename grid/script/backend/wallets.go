@@ -74,6 +74,49 @@ func (a *API) ChangeWallets(ctx context.Context, changes []wallet.Change) (_ []B
 	return a.Balances(ctx, changes, result)
 }
 
+// ChangeWalletsOfPlayers is like ChangeWallets, but skips the users who have no account, as Nakama
+// does. One deleted player must not cancel the others' prizes.
+func (a *API) ChangeWalletsOfPlayers(
+	ctx context.Context, changes []wallet.Change,
+) (all []Balance, err error) {
+	err = a.skippingDeleted(ctx, &changes, func() (err error) {
+		all, err = a.ChangeWallets(ctx, changes)
+		return err
+	})
+	return all, err
+}
+
+// skippingDeleted calls write, which must apply changes atomically. If that fails because users
+// have no account, it removes their changes and tries again. The usual call thus needs no lookup.
+func (a *API) skippingDeleted(
+	ctx context.Context, changes *[]wallet.Change, write func() error,
+) error {
+	for {
+		refusal := write()
+		if fault.CodeOf(refusal) != fault.NotFound {
+			return refusal
+		}
+		var users []grid.ID
+		for _, c := range *changes {
+			users = append(users, c.User)
+		}
+		found, err := a.Accounts().Many(ctx, users, nil)
+		if err != nil {
+			return err
+		}
+		exists := map[grid.ID]bool{grid.SystemUser: true}
+		for _, x := range found {
+			exists[x.User] = true
+		}
+		left := slices.DeleteFunc(slices.Clone(*changes),
+			func(c wallet.Change) bool { return !exists[c.User] })
+		if len(left) == len(*changes) {
+			return refusal
+		}
+		*changes = left
+	}
+}
+
 // Balances returns each wallet's full contents before and after its change. Currencies that the
 // update's result omits are read from the current wallet.
 func (a *API) Balances(

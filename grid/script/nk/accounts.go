@@ -56,8 +56,6 @@ func (c Call) accountList(all ...*account.Account) []any {
 // nk.account_update_id(userId: string, username?: string, displayName?: string, timezone?: string,
 // location?: string, langTag?: string, avatarUrl?: string, metadata?: Data): void - Changes a
 // profile. Null keeps a field, and an empty string clears any field except the username.
-// Differs: the username, display name and other fields change in separate steps, so an error may
-// leave a partial update
 func accountUpdate(c Call) {
 	const failure = "error while trying to update user"
 	user := c.id(1, "user ID").OrSystem()

@@ -8,9 +8,8 @@ import (
 // nk.multi_update(accounts?: UserUpdateAccount[], writes?: StorageWriteRequest[],
 // deletes?: StorageDeleteRequest[], wallets?: WalletUpdate[],
 // updateLedger?: boolean): MultiUpdateResult - Changes profiles, objects and wallets atomically.
-// Differs: usernames and display names change last, one at a time, so the rest may be committed
-// even if a name is rejected; wallets behave as in `wallets_update`; `transaction_bytes_max`
-// limits a call
+// Differs: a new username must be free before the call; wallets behave as in `wallets_update`;
+// `transaction_bytes_max` limits a call
 func multiUpdate(c Call) {
 	const failure = "error running multi update"
 	b := backend.Batch{

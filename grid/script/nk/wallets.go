@@ -19,14 +19,19 @@ func (c Call) applyLedgerFlag(n int, changes []wallet.Change) []wallet.Change {
 	return changes
 }
 
+const walletFailure = "failed to update user wallet"
+
 // nk.wallet_update(userId: string, changeset: Wallet, metadata?: Data,
 // updateLedger?: boolean): WalletUpdateResult - Adds whole amounts to a wallet, or throws if a
 // balance would be negative.
 // Differs: the ledger is written unless the last argument is false, and always in a job;
 // `previous` has 0 for a new currency
 func walletUpdate(c Call) {
-	b := c.changeWallets(c.applyLedgerFlag(4, []wallet.Change{{User: c.id(1, "user_id").OrSystem(),
-		Amounts: c.amounts(2, c.table(2)), Metadata: c.metadata(3)}}))[0]
+	changes := c.applyLedgerFlag(4, []wallet.Change{{User: c.id(1, "user_id").OrSystem(),
+		Amounts: c.amounts(2, c.table(2)), Metadata: c.metadata(3)}})
+	all, err := c.api.ChangeWallets(c.CallContext(), changes)
+	c.check(walletFailure, err)
+	b := all[0]
 	if c.JavaScript {
 		c.Return(balanceRecord(&b))
 		return
@@ -36,12 +41,13 @@ func walletUpdate(c Call) {
 }
 
 // nk.wallets_update(updates: WalletUpdate[], updateLedger?: boolean): WalletUpdateResult[] -
-// Changes several wallets atomically.
-// Differs: the ledger is written as in `wallet_update`; an unknown user fails the whole call,
-// whereas Nakama skips that user; `transaction_bytes_max` limits a call
+// Changes several wallets atomically, and skips deleted players.
+// Differs: the ledger is written as in `wallet_update`; `transaction_bytes_max` limits a call
 func walletsUpdate(c Call) {
 	changes := readList(c, 1, c.table(1), "updates", readWalletChange)
-	c.Return(list(c.changeWallets(c.applyLedgerFlag(2, changes)), balanceRecord))
+	all, err := c.api.ChangeWalletsOfPlayers(c.CallContext(), c.applyLedgerFlag(2, changes))
+	c.check(walletFailure, err)
+	c.Return(list(all, balanceRecord))
 }
 
 func (c Call) amounts(n int, changeset Value) wallet.Amounts {
@@ -64,12 +70,6 @@ func readWalletChange(f fields) wallet.Change {
 func balanceRecord(b *backend.Balance) Record {
 	return Record{{"previous", NewDictionary(b.Previous)}, {"updated", NewDictionary(b.Updated)},
 		{"user_id", b.User.ForNakama().String()}}
-}
-
-func (c Call) changeWallets(changes []wallet.Change) []backend.Balance {
-	all, err := c.api.ChangeWallets(c.CallContext(), changes)
-	c.check("failed to update user wallet", err)
-	return all
 }
 
 // ledgerList returns a wallet's changes, newest first. After the last page Lua's cursor is "".

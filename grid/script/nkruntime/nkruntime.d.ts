@@ -306,7 +306,7 @@ declare namespace nkruntime {
     storageIndexList(index: string, query: string, limit?: number | null, order?: string[] | null, callerId?: string | null, cursor?: string | null): StorageIndexResult;
     /** Adds whole amounts to a wallet, or throws if a balance would be negative. */
     walletUpdate(userId: string, changeset: Wallet, metadata?: Data | null, updateLedger?: boolean | null): WalletUpdateResult;
-    /** Changes several wallets atomically. */
+    /** Changes several wallets atomically, and skips deleted players. */
     walletsUpdate(updates: WalletUpdate[], updateLedger?: boolean | null): WalletUpdateResult[];
     /** Lists a wallet's changes, newest first. */
     walletLedgerList(userId: string, limit?: number | null, cursor?: string | null): WalletLedgerList;
@@ -502,7 +502,7 @@ declare namespace nkruntime {
     purchasesList(userId?: string | null, limit?: number | null, cursor?: string | null): ValidatedPurchaseList;
     /** Lists the subscriptions of one player or all players, newest first. */
     subscriptionsList(userId?: string | null, limit?: number | null, cursor?: string | null): SubscriptionList;
-    /** Records a purchase and grants its goods atomically. Returns false if it was already recorded. */
+    /** Records a purchase and grants its goods atomically. Returns false if it was already granted, is refunded, or belongs to another player. */
     purchaseGrant(purchase: ValidatedPurchase, changeset?: {[currency: string]: number}, writes?: StorageWriteRequest[] | null): boolean;
     /** Validates a purchase with a registered provider. */
     purchaseValidate(provider: string, userId: string, payload: {[key: string]: any}, persist?: boolean | null, overrides?: {[key: string]: any}): ValidatePurchaseResponse;
@@ -1390,6 +1390,7 @@ declare namespace nkruntime {
     seenBefore: boolean;
     /** Null or undefined if there is none. */
     provider: string;
+    quantity: number;
   }
 
   interface ValidatedSubscription {
