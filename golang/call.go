@@ -14,6 +14,7 @@ import (
 
 	"github.com/heroiclabs/nakama-common/runtime"
 
+	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/callback"
 	"github.com/thronggrid/throng/grid/script/limit"
@@ -57,13 +58,15 @@ func (v vm) Module() *nk.Module { return &v.c.state }
 func (v vm) Tree(nk.Value) (any, error) { return v.c.value, nil }
 
 // Run cancels the function's context at the time limit, but not when the function returns, because
-// its goroutines may go on using the context. An interrupted job's context is cancelled too.
+// its goroutines may go on using the context. It also cancels the context of an interrupted job,
+// and of a function whose client has gone.
 func (v vm) Run(ctx context.Context, sc *script.Call) ([]nk.Value, error) {
 	c, m, k := v.c, v.c.Module, sc.Key
 	f := m.registered.functions[k]
 	lent, timeout := &lentContext{Context: context.WithoutCancel(ctx)}, sc.Limits.Time
 	defer lent.returned.Store(true)
 	own, cancel := context.WithCancelCause(lent)
+	budget.CancelIfAbandoned(ctx, func() { cancel(budget.ErrAbandoned) })
 	if callback.IsJob(k) {
 		defer context.AfterFunc(ctx, func() { cancel(context.Cause(ctx)) })()
 	} else if k.Mode == nk.Shutdown {

@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/stdlib"
 
 	"github.com/thronggrid/throng/durable/pgserver"
+	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/script/gamesql"
 )
 
@@ -62,6 +63,9 @@ func (c checkedConn) start(
 	ctx context.Context, g *guard, text string, execute func(string) error,
 ) error {
 	if err := gamesql.Check(ctx, c.database, text, gamesql.Go); err != nil {
+		return err
+	}
+	if err := budget.BeginWrite(ctx); err != nil { // even a SELECT may write
 		return err
 	}
 	ran, started := "", 0

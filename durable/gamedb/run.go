@@ -45,6 +45,9 @@ type attempt struct {
 
 // run executes the statement. It either resets the session or closes the connection.
 func (a *attempt) run(ctx context.Context) error {
+	if err := budget.BeginWrite(ctx); err != nil { // even a SELECT may write
+		return err
+	}
 	pg := a.conn.PgConn()
 	err, end := a.execute(ctx), "ROLLBACK; "
 	if pg.TxStatus() == 'I' { // no transaction is open

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/script/function"
 	"github.com/thronggrid/throng/grid/script/nk"
 )
@@ -48,6 +49,11 @@ func (r *Runtime) Call(
 
 func (c *rpc) serve(vm VM) error {
 	out, err := c.run(c.ctx, vm, 1)
+	if err != nil && budget.Abandoned(c.ctx) {
+		c.runtime.options.Log.Info("a function stopped because its client had gone",
+			"function", c.name)
+		return budget.ErrAbandoned
+	}
 	if err != nil {
 		return c.runtime.Fail(c.name, err)
 	}

@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/script/function"
+	"github.com/thronggrid/throng/netio/internal/httpserver"
 )
 
 // This file lets backends call any operation as JSON. The routes are not part of Nakama's API, but
@@ -27,6 +29,13 @@ func (s *Server) callOperation(q *request) (any, error) {
 		return nil, err
 	}
 	ctx, name, once := s.callContext(), q.PathValue("name"), q.Header.Get("Idempotency-Key")
+	if name == function.Call.Name {
+		c := &functionCall{Context: ctx, list: &s.abandoned}
+		stop := httpserver.Watch(q.w, q.Request, c)
+		defer stop()
+		defer c.finish("", nil)
+		ctx = &c.Client
+	}
 	if q.namedKey == "" {
 		reply, err := s.operations.Call(ctx, name, body, once)
 		return encoded(reply), err

@@ -3,6 +3,7 @@ package nakama
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"encoding/json"
 	"net/http"
 	"net/url"
@@ -82,9 +83,10 @@ func (s *Server) callRPC(q *request, name, payload string, query url.Values) (st
 }
 
 func (s *Server) callFunction(q *request, r *function.Request) (string, error) {
-	ctx := s.callContext()
-	reply, err := call.Do(ctx, s.options.Calls, q.CallerWithPeer(), function.Call, r)
-	return reply.Payload, err
+	return s.abandoned.run(s.callContext(), q, r, func(ctx context.Context) (string, error) {
+		reply, err := call.Do(ctx, s.options.Calls, q.CallerWithPeer(), function.Call, r)
+		return reply.Payload, err
+	})
 }
 
 // authorizeRPC authenticates a backend or a player, and sets q.Caller. The key is the request's

@@ -38,6 +38,7 @@ type Server struct {
 
 	apiKeys, httpKeys, serverKeys credential.Accepted
 
+	abandoned     abandoned
 	deadlines     deadline.Shared
 	largeReplies  *budget.Budget // limits how many large replies are built at once
 	objectReplies *budget.Budget // the same for reads of one storage object

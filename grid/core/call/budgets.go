@@ -137,6 +137,9 @@ type budgetedBatcher struct {
 func (s *budgetedBatcher) Batch(
 	ctx context.Context, p *record.Plan, f func(record.Tx) error,
 ) error {
+	if err := budget.BeginWrite(ctx); err != nil {
+		return err
+	}
 	err := transact(ctx, s.writes, func() error { return s.batcher.Batch(ctx, p, f) })
 	noteWrite(ctx, err)
 	return err
@@ -152,6 +155,9 @@ func (s *budgetedStore) View(ctx context.Context, f func(record.Reader) error) e
 
 // Update implements record.Store.
 func (s *budgetedStore) Update(ctx context.Context, f func(record.Tx) error) error {
+	if err := budget.BeginWrite(ctx); err != nil {
+		return err
+	}
 	err := transact(ctx, s.updates, func() error { return s.store.Update(ctx, f) })
 	noteWrite(ctx, err)
 	return err

@@ -265,6 +265,9 @@ func (c *Client) ask(
 		defer w.release()
 		return w.read(ctx, op, grid.Leader, r.Slot, body)
 	}
+	if err := budget.BeginWrite(ctx); err != nil {
+		return nil, err
+	}
 	b := c.budgets.writes
 	if op.Commit == nil {
 		b = c.budgets.shard(r.Slot)
@@ -286,6 +289,12 @@ func (c *Client) serve(
 ) (reply []byte, err error) {
 	if err := op.Allow(caller); err != nil {
 		return nil, err
+	}
+	// The client's own function.call is marked Changes too, and is not yet a write.
+	if op.Changes && caller.Script {
+		if err := budget.BeginWrite(ctx); err != nil {
+			return nil, err
+		}
 	}
 	defer func() {
 		if cause := recover(); cause != nil {

@@ -127,6 +127,9 @@ func (t *Timer) Check() error {
 		runtime.Gosched()
 		t.Excuse(now)
 	}
+	if budget.Abandoned(t.parent) {
+		return context.Canceled
+	}
 	err := t.parent.Err()
 	if err == context.DeadlineExceeded && t.requestLeft() > 0 {
 		return nil
@@ -148,6 +151,7 @@ func (t *Timer) Context() context.Context {
 		t.waits = budget.CountWaits(t.parent)
 	}
 	ctx, cancel := t.newContext()
+	budget.CancelIfAbandoned(t.parent, cancel)
 	if earlier := t.cancel; earlier != nil {
 		t.cancel = func() { // a function may still be using the earlier context
 			earlier()

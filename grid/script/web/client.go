@@ -171,6 +171,12 @@ func (c *Client) Do(ctx context.Context, r *http.Request, insecure bool) (*Respo
 		}
 		defer func() { place.Leave(ctx.Err() == context.DeadlineExceeded) }()
 		budget.MarkChanged(ctx)
+		// The other service may charge the player, who must then get the goods.
+		if r.Method != http.MethodGet && r.Method != http.MethodHead {
+			if err := budget.BeginWrite(ctx); err != nil {
+				return nil, err
+			}
+		}
 	}
 	client := &c.strict
 	if insecure {

@@ -163,7 +163,9 @@ func (h *httpConn) beginHandling() {
 
 // endInput answers the requests that have arrived, and then closes the connection.
 func (h *httpConn) endInput() {
-	if h.EndInput(); h.phase == receiving {
+	h.EndInput()
+	h.ClientGone()
+	if h.phase == receiving {
 		h.advance()
 	}
 }
@@ -202,7 +204,9 @@ func (k *Conn) releaseHTTP() {
 	}
 	if h := k.loop.http.active[k]; h != nil {
 		delete(k.loop.http.active, k)
-		if h.phase != handling {
+		if h.phase == handling {
+			h.ClientGone()
+		} else {
 			h.recycle()
 		}
 	}

@@ -32,7 +32,7 @@ const ContinueResponse = "HTTP/1.1 100 Continue\r\n\r\n"
 
 // Exchange holds a connection's unparsed input, its current request and the response. An idle
 // connection needs none. While a handler runs, the event loop may call only Feed, EndInput,
-// DropInput and InputBytes.
+// ClientGone, DropInput and InputBytes.
 type Exchange struct {
 	Request  *http.Request // nil until the headers have been parsed
 	Panicked bool          // the handler panicked, so the response must not be sent
@@ -112,6 +112,7 @@ func (x *Exchange) EndResponse() {
 	x.releaseRequest()
 	x.response.reset()
 	x.response.bare, x.response.old = false, false
+	x.response.departure.watcher = nil
 }
 
 func (x *Exchange) releaseRequest() {
@@ -126,6 +127,7 @@ func (x *Exchange) releaseRequest() {
 // Reset prepares x for use by another connection.
 func (x *Exchange) Reset() {
 	x.EndResponse()
+	x.response.departure.gone = false
 	x.in.Reset()
 	shrink(&x.in)
 	x.scanned, x.ended, x.closes, x.Panicked = 0, false, false, false

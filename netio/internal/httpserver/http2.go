@@ -45,8 +45,8 @@ func Reroute(r *http.Request, path string) error {
 // NewStream returns an Exchange for one HTTP/2 request. The callback implements Reroute.
 func (s *Server) NewStream(r *http.Request, reroute func(path string) error) *Exchange {
 	x := s.NewExchange()
-	x.Request = r.WithContext(
-		context.WithValue(context.WithoutCancel(r.Context()), rerouteKey{}, reroute))
+	ctx := context.WithValue(context.WithoutCancel(r.Context()), streamKey{}, r.Context())
+	x.Request = r.WithContext(context.WithValue(ctx, rerouteKey{}, reroute))
 	x.headBytes = StreamBytes + len(r.RequestURI) + len(r.Host)
 	for name, values := range r.Header {
 		for _, value := range values {

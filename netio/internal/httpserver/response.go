@@ -20,6 +20,8 @@ type response struct {
 
 	held   *[]byte // the buffered body, if any
 	length int     // body bytes written so far
+
+	departure departure
 }
 
 // pooledBytesMax is the largest response buffer that is reused.

@@ -4,8 +4,9 @@
 // docs/internals/decisions/0022-http-loop.md).
 //
 // The header parser and the handler interface come from net/http; simple.go adds a fast path for
-// ordinary headers. A request's context is never cancelled. Statuses without a body (1xx, 204, 304)
-// are not supported. HTTP/2 requests reach the same handler through http2.go.
+// ordinary headers. A request's context is never cancelled, so a handler uses Watch to notice that
+// its client has gone. Statuses without a body (1xx, 204, 304) are not supported. HTTP/2 requests
+// reach the same handler through http2.go.
 //
 // A request, its URL and its header map are reused, so a handler must copy them to keep them.
 package httpserver
