@@ -180,7 +180,11 @@ func (r *interpreter) Count() (idle, busy int) {
 }
 
 func (r *interpreter) Enter(ctx context.Context, c *script.Call, use func(script.VM) error) error {
-	loan, err := r.pool.Take(ctx, c.Key, c.Limits.Time)
+	wait := c.Limits.Time
+	if c.Key.Mode == nk.After { // its request has succeeded, so it must not be refused
+		wait = 24 * time.Hour
+	}
+	loan, err := r.pool.Take(ctx, c.Key, wait)
 	if err != nil {
 		return err
 	}

@@ -16,12 +16,13 @@ import (
 const CallsMax = 1024
 
 // functionBudget returns the concurrency limits of a registered function. They follow the load only
-// if a client can retry the call. A refused after hook or callback would be lost.
+// if a client can retry the call. A refused callback would be lost, and an after hook is never
+// refused.
 func functionBudget(k nk.Key) budget.Options {
 	return budget.Options{Name: strings.TrimSpace(k.Mode + " " + k.Name), Running: CallsMax,
 		Wait: 2 * time.Second, Stall: 500 * time.Millisecond,
 		Adaptive: k.Mode == nk.RPC || k.Mode == nk.Before || k.Mode == nk.LoginProvider,
-		Cores:    limit.Cores(), Lossless: !isRetryable(k)}
+		Cores:    limit.Cores(), Lossless: !isRetryable(k), Owed: k.Mode == nk.After}
 }
 
 // isRetryable reports whether a function's refusal reaches a client, which can retry its request.

@@ -61,11 +61,32 @@ func (r *Runtime) before(k nk.Key) func(context.Context, *grid.Caller, any) (any
 // receives the reply and the request.
 func (r *Runtime) after(k nk.Key) func(context.Context, *grid.Caller, any, any) error {
 	return func(ctx context.Context, by *grid.Caller, reply, request any) error {
-		ctx, c := onBehalfOf(ctx, by), r.newInvocation(k, by)
-		budget.MarkChanged(ctx) // the request has been served
+		ctx, cancel := withoutDeadline(onBehalfOf(ctx, by))
+		defer cancel()
+		// The request has been served, so its hook runs even if the client has gone.
+		budget.MarkChanged(ctx)
+		if err := budget.BeginWrite(ctx); err != nil {
+			return err
+		}
+		c := r.newInvocation(k, by)
 		return c.enter(ctx, func(vm VM) error {
 			_, err := c.run(ctx, vm, 0, reply, request)
 			return err
 		})
+	}
+}
+
+// withoutDeadline returns a context that ends only if the parent is cancelled, as in a shutdown. An
+// after hook has its own time limit, and must not fail because its request was slow.
+func withoutDeadline(parent context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(context.WithoutCancel(parent))
+	stop := context.AfterFunc(parent, func() {
+		if parent.Err() == context.Canceled {
+			cancel()
+		}
+	})
+	return ctx, func() {
+		stop()
+		cancel()
 	}
 }

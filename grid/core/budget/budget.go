@@ -32,6 +32,9 @@ type Options struct {
 	// Lossless is for calls that nobody would retry. Only Check then applies the limit that follows
 	// from Cores, which lets a caller refuse the request that would lead to the call.
 	Lossless bool
+	// Owed is for calls that follow a request which Check has admitted. That request holds the
+	// call's place in the queue, so Enter waits for as long as its context allows.
+	Owed bool
 }
 
 // stripePlacesMin is the fewest places of a stripe. With fewer, calls would often wait in one

@@ -44,6 +44,25 @@ func player(i int) context.Context {
 	return For(context.Background(), grid.ID{1, byte(i), byte(i >> 8)})
 }
 
+// TestOwedCallsAreNeverRefused queues more calls than fit behind one that hangs.
+func TestOwedCallsAreNeverRefused(t *testing.T) {
+	simulate(t, Options{Running: 1, Owed: true}, func(w *world) {
+		first, _ := w.Enter(player(0))
+		for range WaitingMax + 1 {
+			w.Go(func() {
+				if err := w.Do(player(0), func() error { return nil }); err != nil {
+					t.Error(err)
+				}
+			})
+		}
+		time.Sleep(time.Minute)
+		if w.Check(grid.ID{2}) == nil {
+			t.Error("a new request is admitted")
+		}
+		first.Leave(false)
+	})
+}
+
 func greedy(int) context.Context { return player(-1) }
 
 func sleeps(d time.Duration) func() { return func() { time.Sleep(d) } }

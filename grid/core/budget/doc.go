@@ -25,7 +25,8 @@
 // On a node with many cores, a large budget is divided into stripes, which take the calls in turn.
 // The invariants hold for each stripe.
 //
-//	I1  At most Running + Running/8 calls run, and at most WaitingMax wait.
+//	I1  At most Running + Running/8 calls run, and at most WaitingMax wait. Owed calls of
+//	    requests that were admitted before the queue filled up wait in addition.
 //	I2  No call waits while a place is free.
 //	I3  A budget keeps state only for owners that have a running or waiting call.
 //

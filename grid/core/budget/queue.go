@@ -19,7 +19,7 @@ type waiter struct {
 	owner grid.ID
 	until time.Duration // the latest time at which the call may start
 	entry *list.Element // the call's position in its owner's queue; nil once it has left
-	timer clock.Timer
+	timer clock.Timer   // nil if the call is owed
 	done  chan struct{} // closed once place or err is set
 	place Place
 	err   error
@@ -67,7 +67,7 @@ func (b *stripe) enqueue(ctx context.Context, owner grid.ID, now time.Duration) 
 	if Unchanged(ctx) {
 		within = min(within, b.patience(owner, now))
 	}
-	if !b.mayWait(owner, b.places(), within, now) {
+	if !b.options.Owed && !b.mayWait(owner, b.places(), within, now) {
 		return nil, b.refuse(now)
 	}
 	if owner == (grid.ID{}) {
@@ -82,7 +82,9 @@ func (b *stripe) enqueue(ctx context.Context, owner grid.ID, now time.Duration) 
 	}
 	w := &waiter{owner: owner, until: now + longest, done: make(chan struct{})}
 	w.entry = s.queue().PushBack(w)
-	w.timer = b.clock.AfterFunc(b.nextReview(w, now), func() { b.review(w) })
+	if !b.options.Owed {
+		w.timer = b.clock.AfterFunc(b.nextReview(w, now), func() { b.review(w) })
+	}
 	b.stats.Waiting++
 	return w, nil
 }
@@ -140,6 +142,8 @@ func (b *stripe) dequeue(w *waiter, p Place, err error) {
 	}
 	b.stats.Waiting--
 	w.entry, w.place, w.err = nil, p, err
-	w.timer.Stop()
+	if w.timer != nil {
+		w.timer.Stop()
+	}
 	close(w.done)
 }

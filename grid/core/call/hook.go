@@ -23,7 +23,7 @@ type Hook struct {
 }
 
 // Admit returns an error if the After hook is overloaded. Transports must call it before serving a
-// request, or the request could succeed without its hook running. h may be nil.
+// request. They must then run After if the request succeeds, whatever the load. h may be nil.
 func (h *Hook) Admit(c *grid.Caller) error {
 	if h == nil || h.CheckAfter == nil {
 		return nil

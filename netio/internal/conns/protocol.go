@@ -46,6 +46,9 @@ type Translator interface {
 	Begins(id uint32) bool
 	// Busy reports whether a client message or one of its hooks is unfinished.
 	Busy() bool
+	// AfterHook returns the after-hook that a client message is owed, until AfterHookBegun.
+	AfterHook() (hook AfterHook, owed bool)
+	AfterHookBegun()
 	// HoldEarly keeps a stream's broadcasts from reaching the client before the reply to its join.
 	// It takes translated messages and returns the ones to write now. It may copy the others and
 	// hold them for AppendReleased.
@@ -61,6 +64,14 @@ type Translator interface {
 // nil response selects the before-hook, and any other selects the after-hook. The reply has one
 // field: the client's message, which a before-hook may have changed.
 const KindHook grid.Kind = 0x0081
+
+// AfterHook holds the arguments of a client message's after-hook; see KindHook.
+type AfterHook struct {
+	ID      uint32 // the frame id of the message's requests
+	Name    string
+	Request []byte
+	Reply   []byte // nil until the message has succeeded
+}
 
 // ErrKept is returned by Translator.AppendRequest when a client message must wait behind earlier
 // messages. It is not a failure: a later call to Translator.AppendNext returns the message's

@@ -16,6 +16,8 @@ const upgradeRequest = "GET / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgr
 type mute struct{ *Framing }
 
 func (mute) Protocol() Protocol                             { return mute{} }
+func (mute) AfterHook() (AfterHook, bool)                   { return AfterHook{}, false }
+func (mute) AfterHookBegun()                                {}
 func (mute) HoldEarly(_ string, b []byte) []byte            { return b }
 func (mute) Begins(uint32) bool                             { return true }
 func (mute) Busy() bool                                     { return false }

@@ -21,26 +21,32 @@ type job struct {
 	// the connection has closed.
 	work func() (then func())
 	then func()
+	owed bool // see SubmitOwed
 }
 
 // Workers limits how many jobs of one kind run at once. The goroutines belong to the loops.
 type Workers struct {
 	server *Server
-	queue  chan *job
 	all    sync.WaitGroup
 	size   int64 // how many jobs may run at once
 	// jobs counts the running and queued jobs. A job is counted just before it enters the queue,
 	// and its place passes on just before the next job leaves the queue.
 	jobs atomic.Int64
+
+	mu     sync.Mutex
+	queue  []*job
+	queued sync.Cond // signals a new job in the queue
 }
 
 // NewWorkers returns a pool that runs up to n jobs at once.
 func (s *Server) NewWorkers(n int) *Workers {
-	return &Workers{server: s, queue: make(chan *job, JobsMax+n), size: int64(n)}
+	w := &Workers{server: s, size: int64(n)}
+	w.queued.L = &w.mu
+	return w
 }
 
 // Waiting returns the number of queued jobs.
-func (w *Workers) Waiting() int { return len(w.queue) }
+func (w *Workers) Waiting() int { return int(max(0, w.jobs.Load()-w.size)) }
 
 // Wait waits for the running jobs. Call it after the event loops have stopped.
 func (w *Workers) Wait() { w.all.Wait() }
@@ -48,11 +54,31 @@ func (w *Workers) Wait() { w.all.Wait() }
 // next returns the queued job that takes the place of a finished one, or nil.
 func (w *Workers) next() *job {
 	if w.jobs.Add(-1) >= w.size && w.server.running.Err() == nil {
-		return <-w.queue
+		return w.dequeue()
 	}
 	w.server.working.Add(-1)
 	w.all.Done()
 	return nil
+}
+
+func (w *Workers) enqueue(j *job) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.queue = append(w.queue, j)
+	w.queued.Signal()
+}
+
+// dequeue removes the oldest job. It waits if that job is counted, but not queued yet.
+func (w *Workers) dequeue() *job {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for len(w.queue) == 0 {
+		w.queued.Wait()
+	}
+	j := w.queue[0]
+	w.queue[0] = nil
+	w.queue = w.queue[1:]
+	return j
 }
 
 // run implements task. It continues with the pool's queued jobs, which may belong to other loops.
@@ -91,15 +117,36 @@ func (j *job) execute() {
 func (w *Workers) Submit(k *Conn, work func() (then func())) error {
 	jobs, counted := w.count()
 	if !counted {
-		e := fault.New(fault.ResourceExhausted, "the server's worker queue is full: retry later")
-		e.Retry = 100 * time.Millisecond
-		return e
+		return errWorkersFull
 	}
+	w.start(&job{conn: k, pool: w, work: work}, jobs)
+	return nil
+}
+
+var errWorkersFull = &fault.Error{Code: fault.ResourceExhausted, Retry: 100 * time.Millisecond,
+	Message: "the server's worker queue is full: retry later"}
+
+// Admit returns the error of Submit if the queue is full.
+func (w *Workers) Admit() error {
+	if w.Waiting() >= JobsMax {
+		return errWorkersFull
+	}
+	return nil
+}
+
+// SubmitOwed is like Submit, for the rest of a request that has been admitted. Each connection has
+// a place for such a job beyond JobsMax. The returned function runs even if k has closed.
+func (w *Workers) SubmitOwed(k *Conn, work func() (then func())) {
+	w.start(&job{conn: k, pool: w, work: work, owed: true}, w.jobs.Add(1))
+}
+
+// start runs or queues a job. The second argument is the number of jobs, including this one.
+func (w *Workers) start(j *job, jobs int64) {
+	k := j.conn
 	k.Jobs++
-	j := &job{conn: k, pool: w, work: work}
 	if jobs > w.size {
-		w.queue <- j // never blocks
-		return nil
+		w.enqueue(j)
+		return
 	}
 	w.server.working.Add(1)
 	w.all.Add(1)
@@ -107,14 +154,13 @@ func (w *Workers) Submit(k *Conn, work func() (then func())) error {
 	if jobs == w.size {
 		k.loop.runner.dispatch() // the batch cannot grow
 	}
-	return nil
 }
 
 // count adds a job to w.jobs unless the queue is full, and returns the new number.
 func (w *Workers) count() (jobs int64, counted bool) {
 	for {
 		before := w.jobs.Load()
-		if before >= int64(cap(w.queue)) {
+		if before >= w.size+JobsMax {
 			return before, false
 		}
 		if w.jobs.CompareAndSwap(before, before+1) {
@@ -142,6 +188,8 @@ func (l *Loop) handleResults() {
 		if k := j.conn; k.State != Gone {
 			l.now = k
 			k.Jobs--
+			j.then()
+		} else if j.owed {
 			j.then()
 		}
 	}

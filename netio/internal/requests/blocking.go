@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/script/function"
 	"github.com/thronggrid/throng/grid/session"
+	"github.com/thronggrid/throng/netio/internal/conns"
 	"github.com/thronggrid/throng/netio/wire"
 )
 
@@ -46,44 +47,63 @@ func (l *Loop) block(k *Conn, op *grid.Op, q *telemetry.Request, f wire.Frame) {
 		op.Expose&grid.Function != 0 { // built-in functions may have limits per network
 		caller.Peer = l.Peer(&k.Client)
 	}
-	l.await(k, q, op.Kind == function.KindCall, func(ctx context.Context) func() {
+	kind := cancellable
+	if k.owesHook(q.ID) {
+		kind = isOwed
+	} else if op.Kind == function.KindCall {
+		kind = finishes
+	}
+	l.await(k, q, kind, func(ctx context.Context) func() {
 		reply, err := l.server.options.Calls.Serve(ctx, caller, op.Kind, body)
 		return func() { l.answer(k, &late, reply, err) }
 	})
 }
 
+// workKind says what closing the connection does to a request's work.
+type workKind uint8
+
+const (
+	cancellable workKind = iota
+	// finishes is for scripts. One that has taken a player's coins must still grant the goods.
+	finishes
+	// isOwed is like finishes, for an after-hook or the request that leads to it. The work is never
+	// refused, and its result is handled even after the connection has closed.
+	isOwed
+)
+
 // await pauses k's input and runs the callback on a worker. The callback returns a function, which
-// runs on the event loop before k is resumed. If the worker queue is full, await fails the request
-// and returns false.
-//
-// Closing the connection cancels the work, unless it is a script. A script that has taken a
-// player's coins must still grant the goods.
+// runs on the event loop before k is resumed. If the worker queue is full, await fails the request.
 func (l *Loop) await(
-	k *Conn, q *telemetry.Request, script bool, work func(context.Context) (then func()),
-) bool {
+	k *Conn, q *telemetry.Request, kind workKind, work func(context.Context) (then func()),
+) {
 	o := &l.server.options
 	ctx, cancel := context.WithCancel(l.deadlines.Context(o.Running, o.Timeout))
-	err := l.server.workers.Submit(&k.Conn, func() func() {
+	job := func() func() {
 		defer cancel()
 		then := work(ctx)
 		return func() {
+			if k.State == conns.Gone {
+				then()
+				return
+			}
 			k.rare.blocked = nil
 			k.releaseRare()
 			then()
 			k.ServeParked()
 		}
-	})
-	if err != nil {
+	}
+	if kind == isOwed {
+		l.server.workers.SubmitOwed(&k.Conn, job)
+	} else if err := l.server.workers.Submit(&k.Conn, job); err != nil {
 		cancel()
 		l.Fail(&k.Client, q, err)
-		return false
+		return
 	}
 	k.busy().blocked = cancel
-	if script {
+	if kind != cancellable {
 		k.rare.blocked = func() {}
 	}
 	k.Pause()
-	return true
 }
 
 // refuseBlocked handles a frame that arrives while a blocking request is running. Normally it
@@ -106,6 +126,12 @@ func (l *Loop) refuseBlocked(k *Conn, f wire.Frame, waiting int) bool {
 
 // answer sends the result of a request that ran on a worker.
 func (l *Loop) answer(k *Conn, q *telemetry.Request, reply []byte, err error) {
+	if k.State == conns.Gone {
+		if err == nil {
+			l.succeededLate(k.Number(), q.Kind, q.ID, reply)
+		}
+		return
+	}
 	if len(reply) > wire.ReplyBytesMax-wire.HeadBytes {
 		err = fault.New(fault.ResourceExhausted,
 			"the reply has %d bytes, which is too large for a frame: request less at once",

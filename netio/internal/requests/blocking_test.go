@@ -1,9 +1,11 @@
 package requests
 
 import (
+	"context"
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/netio/internal/conns"
 	"github.com/thronggrid/throng/netio/wire"
 )
@@ -40,5 +42,12 @@ func TestBlockedAreBounded(t *testing.T) {
 	l.block(k, &grid.Op{Kind: f.Kind}, l.NewRequest(&k.Client, &f), f)
 	if n := l.Recorder.Failures.Load(); n != 1 || k.isBlocked() {
 		t.Errorf("%d requests are refused, want one", n)
+	}
+
+	h := &hooked{Hook: &call.Hook{After: func(context.Context, *grid.Caller, []byte, []byte) {}},
+		op: new(grid.Op), q: *l.NewRequest(&k.Client, &f)}
+	l.after(k, h, wire.Frame{Kind: f.Kind, ID: f.ID, Flags: wire.Reply})
+	if l.server.Waiting() != conns.JobsMax+1 {
+		t.Error("an after-hook was skipped")
 	}
 }

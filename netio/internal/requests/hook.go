@@ -2,8 +2,8 @@ package requests
 
 import (
 	"bytes"
+	"cmp"
 	"context"
-	"time"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
@@ -12,9 +12,6 @@ import (
 	"github.com/thronggrid/throng/netio/internal/conns"
 	"github.com/thronggrid/throng/netio/wire"
 )
-
-// skipWarningEvery is the minimum interval between warnings about skipped hooks.
-const skipWarningEvery = 10 * time.Second
 
 // hooked is a request that has a script hook. Workers run the hook, but the event loop serves the
 // request itself, so the request keeps its order and can relay messages or join streams. Later
@@ -30,6 +27,8 @@ type hooked struct {
 	// refuses is set while a later request is being rejected. That error reply may have the same
 	// kind and frame id, and must not be mistaken for this request's reply.
 	refuses bool
+	// owed is set from the start of the request until its reply, if it has an after-hook.
+	owed bool
 }
 
 // hookOf pairs a request with its script hook. It returns nil if there is no hook, the request is
@@ -83,7 +82,7 @@ func (l *Loop) awaitEarlier(k *Conn, f wire.Frame, waiting int) bool {
 // before runs the request's before-hook on a worker and then serves the request.
 func (l *Loop) before(k *Conn, h *hooked, q *telemetry.Request) {
 	h.q, h.caller.Peer = *q, l.Peer(&k.Client)
-	if err := h.Admit(&h.caller); err != nil {
+	if err := cmp.Or(h.Admit(&h.caller), l.server.workers.Admit()); err != nil {
 		l.Fail(&k.Client, q, err)
 		return
 	}
@@ -91,7 +90,7 @@ func (l *Loop) before(k *Conn, h *hooked, q *telemetry.Request) {
 		l.serveHooked(k, h)
 		return
 	}
-	l.await(k, q, true, func(ctx context.Context) func() {
+	l.await(k, q, finishes, func(ctx context.Context) func() {
 		request, err := h.Before(ctx, &h.caller, h.request)
 		return func() {
 			if h.request = request; err != nil {
@@ -113,6 +112,7 @@ func (l *Loop) serveHooked(k *Conn, h *hooked) {
 	}
 	k.busy().hooked = h
 	if h.After != nil {
+		h.owed = true
 		f.Flags &^= wire.NoReply // the after-hook is triggered by the reply
 		k.Watch(func(reply wire.Frame) bool { return l.after(k, h, reply) })
 	}
@@ -132,38 +132,27 @@ func (l *Loop) after(k *Conn, h *hooked, f wire.Frame) (taken bool) {
 		return false
 	}
 	k.Watch(nil)
-	if f.Flags&wire.Error == 0 {
-		reply := bytes.Clone(f.Body)
-		err := l.server.workers.Submit(&k.Conn, func() func() {
-			// Run the hook even if the client disconnects.
-			ctx, done := context.WithTimeout(l.server.options.Running, l.server.options.Timeout)
-			defer done()
-			h.After(ctx, &h.caller, h.request, reply)
-			return func() {
-				k.unhook()
-				if h.op.Relay == 0 && !h.op.Receipt || h.flags&wire.NoReply == 0 {
-					k.Answer(h.q.Kind, wire.Reply, h.q.ID, reply)
-				}
-				k.ServeParked()
+	h.owed = false
+	if f.Flags&wire.Error != 0 {
+		k.unhook()
+		k.Resume()
+		return false
+	}
+	reply := bytes.Clone(f.Body)
+	l.server.workers.SubmitOwed(&k.Conn, func() func() {
+		h.After(l.server.options.Running, &h.caller, h.request, reply)
+		return func() {
+			if k.State == conns.Gone {
+				return
 			}
-		})
-		if err == nil {
-			return true
+			k.unhook()
+			if h.op.Relay == 0 && !h.op.Receipt || h.flags&wire.NoReply == 0 {
+				k.Answer(h.q.Kind, wire.Reply, h.q.ID, reply)
+			}
+			k.ServeParked()
 		}
-		l.skipHook(h.op.Name)
-	}
-	k.unhook()
-	k.Resume()
-	return false
-}
-
-// skipHook counts a skipped after-hook and logs a rate-limited warning.
-func (l *Loop) skipHook(name string) {
-	s := l.server
-	n, now, next := s.skippedHooks.Add(1), s.options.Calls.Now(), s.warnAt.Load()
-	if (n == 1 || now >= next) && s.warnAt.CompareAndSwap(next, now+int64(skipWarningEvery)) {
-		s.options.Logger.Warn("the hook queue is full; skipping a hook", "after", name, "total", n)
-	}
+	})
+	return true
 }
 
 // unhook clears the request whose hooks were running, so that later requests can be served. It does
@@ -173,6 +162,15 @@ func (k *Conn) unhook() {
 		k.rare.hooked = nil
 		k.releaseRare()
 	}
+}
+
+// isAfterHook reports whether f asks for the after-hook of a message that has succeeded.
+func (k *Conn) isAfterHook(f wire.Frame) bool {
+	if f.Kind != conns.KindHook || k.Translator() == nil {
+		return false
+	}
+	hook, owed := k.Translator().AfterHook()
+	return owed && hook.Reply != nil
 }
 
 // callNamed runs a hook on behalf of a protocol translator (see conns.KindHook). For a before-hook
@@ -193,13 +191,15 @@ func (l *Loop) callNamed(k *Conn, q *telemetry.Request, f wire.Frame) {
 	}
 	late, caller := *q, *l.Caller(&k.Client)
 	caller.Peer = l.Peer(&k.Client)
-	if before {
-		if err := hook.Admit(&caller); err != nil {
-			l.Fail(&k.Client, q, err)
-			return
-		}
+	kind := finishes
+	if !before {
+		kind = isOwed
+		k.Translator().AfterHookBegun() // so that closing the connection does not run it again
+	} else if err := hook.Admit(&caller); err != nil {
+		l.Fail(&k.Client, q, err)
+		return
 	}
-	taken := l.await(k, q, true, func(ctx context.Context) func() {
+	l.await(k, q, kind, func(ctx context.Context) func() {
 		var err error
 		switch {
 		case hook == nil: // a script reload has removed the hook
@@ -215,7 +215,4 @@ func (l *Loop) callNamed(k *Conn, q *telemetry.Request, f wire.Frame) {
 			l.answer(k, &late, pack.AppendBytes(pack.AppendArray(nil, 1), request), err)
 		}
 	})
-	if !taken && !before { // an after-hook could not be queued; the client already has its reply
-		l.skipHook(name)
-	}
 }

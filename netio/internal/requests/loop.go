@@ -33,6 +33,8 @@ type Loop struct {
 	linger    linger         // writes delayed for batching
 	relayed   bool           // this event queued messages for relaying
 
+	lateHooks map[uint64]lateHook // by the number of a closed connection
+
 	Dropped atomic.Uint64 // results dropped because the connection had closed
 	Floods  atomic.Uint64 // connections closed for far too many requests
 }
@@ -57,6 +59,9 @@ func (l *Loop) Turn(ticked bool) (more bool) {
 	l.ServeWaiting()
 	more = l.MaintainSessions(ticked)
 	l.Broadcast()
+	if ticked && len(l.lateHooks) > 0 {
+		l.expireLateHooks()
+	}
 	return l.HasMore() || more
 }
 
@@ -95,6 +100,7 @@ func (l *Loop) Closed(c *conns.Conn) {
 	if k.inFlight() { // apply the writes already received
 		l.stageLingering()
 	}
+	l.keepHook(k)
 	if k.shared != nil {
 		calls := l.server.options.Calls
 		calls.Users.Release(rate.Key(k.User), k.shared, calls.Now())

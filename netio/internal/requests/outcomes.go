@@ -24,6 +24,7 @@ func (l *Loop) Settle(o *grid.Outcomes, i int) {
 	switch {
 	case k == nil:
 		l.Dropped.Add(1)
+		l.settleLate(o, i)
 		return
 	case o.Confirmed:
 		l.confirmed(k, ref, o.Err)

@@ -27,7 +27,7 @@ func (l *Loop) Serve(c *conns.Conn, f wire.Frame, waiting int) bool {
 	}
 	l.ConfirmWelcome(&k.Client)
 	op, q := l.server.op(f.Kind), l.NewRequest(&k.Client, &f)
-	if err := l.Refusal(&k.Client); err != nil && f.Kind != wire.KindPing {
+	if err := l.Refusal(&k.Client); err != nil && f.Kind != wire.KindPing && !k.isAfterHook(f) {
 		l.Budget--
 		l.Fail(&k.Client, q, err) // the goodbye follows once the earlier requests are answered
 		return true

@@ -34,9 +34,6 @@ type Server struct {
 	ops     []*grid.Op // indexed by request kind
 	rates   atomic.Pointer[Rates]
 	workers *conns.Workers // run blocking operations, hooks and slow reads
-
-	skippedHooks atomic.Uint64 // after-hooks skipped because the queue was full
-	warnAt       atomic.Int64  // earliest time to warn again about skipped hooks, in ns
 }
 
 // Rates holds the per-connection and per-user rate limits.

@@ -22,8 +22,8 @@ type hooking struct {
 	id       uint32 // id of the request whose hooks are running, or 0
 	name     string
 	envelope []byte // the message as JSON, which is passed to the hooks
-	hasAfter bool   // there is an after-hook
-	served   bool   // the message succeeded
+	hasAfter bool   // there is an after-hook, and it has not begun
+	reply    []byte // the response as JSON, once the message has succeeded
 	silent   bool   // the client expects no reply
 
 	behind [][]byte
@@ -119,7 +119,7 @@ func (h *hooking) appendCall(frames, reply []byte) []byte {
 // it serves or rejects the message. After an after-hook, it unblocks the queued messages.
 func (s *Socket) hookAnswered(text []byte, f wire.Frame) []byte {
 	h := s.hooking
-	if h.served {
+	if h.reply != nil {
 		h.id = 0
 		return text
 	}
@@ -184,9 +184,21 @@ func (s *Socket) replied(id uint32, r *reply) (tell bool) {
 		h.id = 0
 		return !h.silent || r.Error.losesData()
 	}
-	h.served = true
-	s.next = h.appendCall(s.next, appendJSON(nil, r))
+	h.reply = appendJSON(nil, r)
+	s.next = h.appendCall(s.next, h.reply)
 	return !h.silent
+}
+
+// AfterHookBegun implements conns.Translator.
+func (s *Socket) AfterHookBegun() { s.hooking.hasAfter = false }
+
+// AfterHook implements conns.Translator.
+func (s *Socket) AfterHook() (conns.AfterHook, bool) {
+	h := s.hooking
+	if h == nil || h.id == 0 || !h.hasAfter {
+		return conns.AfterHook{}, false
+	}
+	return conns.AfterHook{ID: h.id, Name: h.name, Request: h.envelope, Reply: h.reply}, true
 }
 
 // Lang returns the language that the client requested, which is passed to scripts.

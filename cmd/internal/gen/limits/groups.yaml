@@ -100,7 +100,7 @@ groups:
       - {limit: grid/core/call.TransactionsMax, bounds: "concurrent database reads for requests, and separately transactions", hit: "others wait briefly or fail with UNAVAILABLE"}
       - {limit: grid/script/web.RequestsMax, bounds: "concurrent HTTP requests of scripts to one host and port", hit: "others wait briefly or fail with UNAVAILABLE"}
       - {limit: grid/core/budget.WaitingMax, bounds: "calls that wait for one dependency, such as a function, a shard or the database", hit: UNAVAILABLE}
-      - {limit: netio/internal/conns.JobsMax, bounds: "queued jobs of each type: blocking requests, token checks and account creation", hit: "RESOURCE_EXHAUSTED; an after hook is skipped, which is logged"}
+      - {limit: netio/internal/conns.JobsMax, bounds: "queued jobs of each type: blocking requests, token checks and account creation", hit: "RESOURCE_EXHAUSTED"}
       - {limit: netio/internal/requests.BlockedMax, bounds: "socket requests that wait for a script, a shard or the database, over all dependencies", hit: "others wait, up to 1,024; then RESOURCE_EXHAUSTED"}
       - {limit: netio/internal/deadline.RequestTimeMax, bounds: "the duration of a blocking request, including its wait for a worker; `script_timeout` plus 1 s applies if that is longer", hit: UNAVAILABLE}
       - {limit: grid/core/call.RepeatsBytesMax, bounds: "a node's cache of hook results for retried writes; an entry takes 128 bytes, plus the request if a hook changed it", hit: "the older half is evicted; retrying an evicted write runs its hooks again"}
@@ -562,6 +562,7 @@ groups:
   - title: Nakama's API
     limits:
       - {limit: netio/nakama.BodyBytesMax, bounds: "a REST request body or gRPC message, before and after decompression; the default of `request_bytes_max`", hit: "HTTP status 400, or gRPC status 8"}
+      - {limit: netio/nakama.AbandonedBytesMax, bounds: "results that a node keeps for players who have closed a function call", hit: "a retry runs the function again"}
       - {limit: netio/operations.KeyBytesMax, bounds: "a backend request's Idempotency-Key", hit: HTTP status 400}
 
   - title: Clusters
