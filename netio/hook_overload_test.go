@@ -81,6 +81,7 @@ func TestAfterHookOutlastsItsConnection(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.until("both writes wait", func() bool { return s.shards.waiting() == 2 })
+	s.shards.freeze() // or the end of the session would overtake its write
 	p.Close()
 	e.Close()
 	s.until("the connections are closed", func() bool { return s.Stats().Connections == 0 })

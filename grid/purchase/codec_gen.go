@@ -591,21 +591,37 @@ func (RecordRequest) Codec() pack.Codec[RecordRequest] {
 
 // appendRecordCommand appends r to b as a msgpack array.
 func appendRecordCommand(b []byte, r recordCommand) []byte {
-	b = pack.AppendArray(b, 5)
+	n := 2
+	if r.tracks {
+		n = 3
+	}
+	if r.bundled {
+		n = 4
+	}
+	if r.reopens {
+		n = 5
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendArray(b, len(r.purchases))
 	for i := range r.purchases {
 		b = r.purchases[i].append(b)
 	}
 	b = pack.AppendBool(b, r.onlyNew)
-	b = pack.AppendBool(b, r.grants)
-	b = pack.AppendBool(b, r.reopens)
-	b = pack.AppendBool(b, r.tracks)
+	if n > 2 {
+		b = pack.AppendBool(b, r.tracks)
+	}
+	if n > 3 {
+		b = pack.AppendBool(b, r.bundled)
+	}
+	if n > 4 {
+		b = pack.AppendBool(b, r.reopens)
+	}
 	return b
 }
 
 // decodeRecordCommand decodes one recordCommand, skipping any fields that a later version added.
 func decodeRecordCommand(in *pack.Cursor) (r recordCommand, err error) {
-	more := in.Fields(5)
+	more := in.Fields(2)
 	count := in.Array()
 	if count > BatchMax {
 		return r, fault.OverLimit(
@@ -621,9 +637,18 @@ func decodeRecordCommand(in *pack.Cursor) (r recordCommand, err error) {
 	}
 	r.purchases = list
 	r.onlyNew = in.Bool()
-	r.grants = in.Bool()
-	r.reopens = in.Bool()
-	r.tracks = in.Bool()
+	if more >= 1 {
+		more -= 1
+		r.tracks = in.Bool()
+		if more >= 1 {
+			more -= 1
+			r.bundled = in.Bool()
+			if more >= 1 {
+				more -= 1
+				r.reopens = in.Bool()
+			}
+		}
+	}
 	err = in.End(more)
 	return r, err
 }

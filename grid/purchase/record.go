@@ -31,17 +31,24 @@ type RecordRequest struct {
 type recordCommand struct {
 	purchases []Purchase `codec:"max=BatchMax"`
 	onlyNew   bool
-	grants    bool // the goods are in the same transaction, or the caller grants them now
-	reopens   bool // the transaction removes the goods of these stored purchases
-	tracks    bool // GrantLevel is in force
+	// tracks is set from GrantLevel on, and the other flags only together with it.
+	tracks bool `codec:"omitempty"`
+	// bundled is set if a backend's bundle grants the goods.
+	bundled bool `codec:"omitempty"`
+	// reopens is set if the transaction removes the goods of these stored purchases.
+	reopens bool `codec:"omitempty"`
 }
 
 type recorder struct{ services *grid.Services }
 
 func (x recorder) prepare(c *grid.Caller, r RecordRequest) (recordCommand, error) {
-	return recordCommand{purchases: r.Purchases, onlyNew: r.OnlyNew,
-		grants:  r.OnlyNew || c.Cause == grid.CausePurchase,
-		reopens: c.Cause == grid.CauseImport, tracks: x.services.AtLevel(GrantLevel)}, nil
+	command := recordCommand{purchases: r.Purchases, onlyNew: r.OnlyNew}
+	if x.services.AtLevel(GrantLevel) {
+		command.tracks = true
+		command.bundled = c.Cause == grid.CausePurchase
+		command.reopens = c.Cause == grid.CauseImport
+	}
+	return command, nil
 }
 
 func readChecked(in *pack.Cursor) (Purchase, error) {
@@ -103,8 +110,9 @@ func (r *recordCommand) save(tx record.Tx, now int64, p *Purchase) error {
 	if p.Notification == "" {
 		p.Response = cmp.Or(p.Response, "{}")
 	}
+	grants := r.onlyNew || r.bundled
 	isReceipt := p.Notification == "" && !p.Subscription
-	p.Ungranted = r.tracks && isReceipt && !r.grants
+	p.Ungranted = r.tracks && isReceipt && !grants
 	if !r.tracks {
 		p.Quantity = 0
 	}
@@ -127,8 +135,8 @@ func (r *recordCommand) save(tx record.Tx, now int64, p *Purchase) error {
 		old.SeenBefore = true
 		*p = old.merged(p)
 		if claims {
-			p.Ungranted = !r.grants
-			p.SeenBefore = !old.unseen && !r.grants
+			p.Ungranted = !grants
+			p.SeenBefore = !old.unseen && !grants
 			p.unseen = false
 		}
 		if *p == *old {

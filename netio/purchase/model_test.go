@@ -38,8 +38,9 @@ type model struct {
 
 	known     map[modelOrder]bool    // any event was recorded
 	cancelled map[modelOrder]bool    // a refund named no product
-	owners    map[modelItem]grid.ID  // the granted items; zero once the buyer is deleted
+	owners    map[modelItem]grid.ID  // the recorded items; zero once the buyer is deleted
 	buyers    map[modelOrder]grid.ID // the owner of the first granted item
+	ungranted map[modelItem]bool     // recorded by a validation, and not by a grant
 	refunded  map[modelItem]bool
 	payments  map[grid.ID]modelItem // by the ID that callbacks receive
 }
@@ -55,7 +56,8 @@ func TestModel(t *testing.T) {
 			m := &model{world: w, random: rand.New(rand.NewPCG(seed, 0)),
 				shops: []*shop{w.openShop(10), w.openShop(110)},
 				known: map[modelOrder]bool{}, cancelled: map[modelOrder]bool{}, owners: map[modelItem]grid.ID{},
-				refunded: map[modelItem]bool{}, payments: map[grid.ID]modelItem{}, buyers: map[modelOrder]grid.ID{}}
+				refunded: map[modelItem]bool{}, payments: map[grid.ID]modelItem{}, buyers: map[modelOrder]grid.ID{},
+				ungranted: map[modelItem]bool{}}
 			for range seed {
 				m.storeOld(m.pickEvent())
 			}
@@ -112,7 +114,11 @@ func (m *model) buy(s *shop, order modelOrder, user grid.ID, report purchase.Pur
 		products = append(products, report.Product)
 	}
 	m.note("buy", order, products...)
-	validate := pick(m, []func(grid.ID, []purchase.Purchase) ([]string, error){s.sell, s.grant})
+	validate := s.sell
+	grants := pick(m, []bool{false, true})
+	if grants {
+		validate = s.grant
+	}
 	first := s.oldRow(order.id)
 	got, err := validate(user, reports)
 	m.want(err, "<nil>")
@@ -122,8 +128,17 @@ func (m *model) buy(s *shop, order modelOrder, user grid.ID, report purchase.Pur
 		mayJoin := !sold || buyer == user
 		mayBeReplay := order.test && first != nil && first.Environment == purchase.Unknown && first.Response != "" &&
 			first.Product == product
-		if item := (modelItem{order, product}); m.grantable(item) && mayJoin && !mayBeReplay {
+		item := modelItem{order, product}
+		owed := item
+		if mayBeReplay && m.grantable(item) {
+			owed.test = false
+		}
+		if grants && m.ungranted[owed] && m.owners[owed] == user && !m.refunded[owed] {
 			want = append(want, product)
+			m.ungranted[owed] = false
+		} else if m.grantable(item) && mayJoin && !mayBeReplay {
+			want = append(want, product)
+			m.ungranted[item] = !grants
 			m.owners[item] = user
 			m.buyers[order] = user
 			m.known[order] = true

@@ -55,14 +55,14 @@ var operations = []struct {
 	{`storage\..*`, nk.Objects},
 	{`gift\.send`, nk.Gifts | nk.Notifications},
 	{`gift\.stop`, nk.GiftStops},
-	{`purchase\..*`, nk.Purchases},
+	{`purchase\..*|0x05c0`, nk.Purchases},
 	{`board\.(write|submit|submit_record|remove|delete)`, nk.Scores},
 	{`tournament\.(write|submit|remove)`, nk.Scores},
 	// No wildcard, or a new way to write a score would pass for a board's setting.
 	{`board\.(create|keep|ranks)|tournament\.(edit|join|add_attempts)`, nk.Boards},
 	{`profile\..*|account\.(rename|display_name)|0x058[5e]`, nk.Profiles},
 	{`account\.delete|0x0584`, nk.Accounts},
-	{`account\.(link|unlink|move_login)|recovery\..*|0x058[1267]`, nk.Credentials},
+	{`account\.(link|unlink|move_login)|recovery\..*|0x058[267]`, nk.Credentials},
 	{`account\.logout|session\.end|0x0588|0x0292`, nk.Sessions},
 	{`account\.(ban|mute)|(report|note)\..*`, nk.Moderation},
 	{`friend\..*`, nk.Friends},
@@ -72,6 +72,7 @@ var operations = []struct {
 	{`(match|turn)\..*`, nk.Matches},
 	{`event\..*`, nk.Events},
 	{`presence\..*|session\.(join|leave)`, nk.Nothing}, // they end with the session
+	{`0x0581|0x0582`, nk.Nothing},                      // a reservation, and its end
 }
 
 // WritesOf returns what an operation writes, or 0 if that is unknown.
