@@ -38,7 +38,8 @@ nk.register_rpc(function(c, url)
   return "paid"
 end, "lua_early")
 nk.register_purchase_provider({name = "shop", code = 100, validate_purchase = function(_, order)
-  return {{transaction_id = order.id, product_id = "gem", quantity = 2}, {transaction_id = order.id, product_id = "gem"}}
+  return {{transaction_id = order.id, product_id = "gem", quantity = 2},
+    {transaction_id = order.id, product_id = "gem"}}
 end})
 nk.register_rpc(function(c, id)
   local p = nk.purchase_validate("shop", c.user_id, {id = id}).validated_purchases[1]

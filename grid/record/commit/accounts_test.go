@@ -65,8 +65,9 @@ func TestKeyLastsSevenDays(t *testing.T) {
 			if err := commit.Expire(t.Context(), store, time.Now().UnixMicro()); err != nil {
 				t.Fatal(err)
 			}
-			reply, err := calls.CallOnce(t.Context(), grid.Caller{Server: true}, wallet.KindUpdate, &wallet.UpdateRequest{
-				Changes: []wallet.Change{{User: grid.ID{1}, Amounts: wallet.Amounts{"coins": 1}}}}, grid.ID{1})
+			pay := &wallet.UpdateRequest{
+				Changes: []wallet.Change{{User: grid.ID{1}, Amounts: wallet.Amounts{"coins": 1}}}}
+			reply, err := calls.CallOnce(t.Context(), grid.Caller{Server: true}, wallet.KindUpdate, pay, grid.ID{1})
 			if err != nil {
 				t.Fatal(err)
 			}

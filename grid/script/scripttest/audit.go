@@ -62,7 +62,7 @@ var operations = []struct {
 	{`board\.(create|keep|ranks)|tournament\.(edit|join|add_attempts)`, nk.Boards},
 	{`profile\..*|account\.(rename|display_name)|0x058[5e]`, nk.Profiles},
 	{`account\.delete|0x0584`, nk.Accounts},
-	{`account\.(link|unlink|move_login)|recovery\..*|0x058[267]`, nk.Credentials},
+	{`account\.(link|unlink|move_login)|recovery\..*|0x058[67]`, nk.Credentials},
 	{`account\.logout|session\.end|0x0588|0x0292`, nk.Sessions},
 	{`account\.(ban|mute)|(report|note)\..*`, nk.Moderation},
 	{`friend\..*`, nk.Friends},
