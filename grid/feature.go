@@ -85,6 +85,9 @@ type Feature struct {
 	// Expire deletes the rows of Tables that are no longer needed at the given time, in Unix
 	// microseconds. One node calls it every few minutes. It is idempotent.
 	Expire func(ctx context.Context, s record.Store, now int64) error
+	// Steps is like StepState.Steps, for histories in Tables. Their ids must come from RecordStep.
+	// One node calls it every few minutes.
+	Steps func(context.Context, record.Store) ([]ID, error)
 	// ShadowUser hides or reveals a user's existing data in slots when a shadow ban is set or
 	// lifted. Data whose visibility is decided once, when it is written, does not need this. The
 	// function is idempotent.

@@ -77,7 +77,8 @@ type Op struct {
 	// no reply arrives. Write stays false, because the function writes through other operations.
 	Changes bool
 	// Once marks an operation without a request id whose effect a retry would repeat. If its reply
-	// is lost, a client reports an unknown outcome instead of resending it.
+	// is lost, a client reports an unknown outcome instead of resending it. A step does resend it,
+	// so its function must use StepRequest if scripts can call it.
 	Once bool
 	// Idempotent marks a write that is safe to repeat, so its request id is not stored.
 	Idempotent bool
@@ -129,8 +130,9 @@ type Op struct {
 
 	Prepare Prepare // validates the request and converts it to a command or query
 	// Serve, if set, is a function that handles the request, which is then not sent to a slot. The
-	// function may block. Such requests have no request id. Kind, Name and ServerOnly still apply,
-	// but the fields that control a slot's commands and queries do not. See Operation.ServedBy.
+	// function may block. Such requests have no request id, except for StepRequest. Kind, Name and
+	// ServerOnly still apply, but the fields that control a slot's commands and queries do not. See
+	// Operation.ServedBy.
 	Serve Serve
 	// Direct, if set, is like Serve but stores the reply in a variable, without encoding it. The
 	// last argument points to that variable, whose type is Types.Reply.
@@ -201,10 +203,19 @@ type RequestID struct {
 	Seq    uint64 // sequence number of the client's write; 0 disables deduplication
 	Low    uint64 // the client's lowest unanswered Seq: Low ≤ Seq < Low+RequestsMax
 	Mark   uint32 // hash of the request (MarkOf), used to detect reuse of Seq
-	// Lasting keeps the id for LastingTime instead of minutes. Only the server can set it, and it
-	// must be the same for all writes of a Client.
-	Lasting bool
+	// Only the server can set Life, and it must be the same for all writes of a Client.
+	Life Life
 }
+
+// Life determines how long a store keeps a request id.
+type Life uint8
+
+// The lifetimes of request ids.
+const (
+	Brief   Life = iota // ten minutes
+	Lasting             // LastingTime
+	OfStep              // until neither a StepState nor Feature.Steps lists the step
+)
 
 // LastingTime is how long a retry is recognised if its RequestID is Lasting.
 const LastingTime = 7 * 24 * time.Hour

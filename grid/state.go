@@ -8,7 +8,7 @@ import (
 // State is the state of one feature in one slot. Only the goroutine that applies entries modifies
 // it; read-only methods may run concurrently with each other. It may also implement the optional
 // interfaces NamedState, TimedState, SweptState, AnnouncedState, ArchivedState, SwappedState,
-// PersonalState, Members, Channels, Users and Sessions.
+// PersonalState, StepState, Members, Channels, Users and Sessions.
 type State interface {
 	// Apply executes one command and appends its reply, one msgpack array, to out. It must be
 	// deterministic. On failure it returns a *fault.Error and changes nothing.

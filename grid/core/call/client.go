@@ -162,7 +162,8 @@ func (c *Client) CallOnce(
 	ctx context.Context, caller grid.Caller, kind grid.Kind, q grid.Request, name grid.ID,
 ) ([]byte, error) {
 	fields := q.Append(nil)
-	id := grid.RequestID{Client: name, Seq: 1, Low: 1, Mark: grid.MarkOf(fields), Lasting: true}
+	id := grid.RequestID{Client: name, Seq: 1, Low: 1, Mark: grid.MarkOf(fields),
+		Life: grid.Lasting}
 	return c.call(ctx, caller, kind, asked{fields: fields, n: q.Fields(), id: id})
 }
 
@@ -228,7 +229,7 @@ func (c *Client) run(
 	}
 	caller.Limits = c.StateLimits()
 	if op.Serve != nil {
-		reply, err := c.serve(ctx, caller, op, q)
+		reply, err := c.serve(grid.WithStepRequest(ctx, q.id), caller, op, q)
 		return reply, c.NoteError(err)
 	}
 	in := pack.NewCursor(q.fields)
@@ -347,6 +348,10 @@ func (c *Client) command(
 	ctx context.Context, op *grid.Op, slot grid.Slot, id grid.RequestID, body []byte,
 ) ([]byte, error) {
 	op.Write = true
+	if given, found := ctx.Value(commandIDKey{}).(grid.RequestID); found {
+		id = given
+		op.Idempotent = false
+	}
 	r := &telemetry.Request{Slot: slot} // not recorded in metrics
 	return c.ask(ctx, op, r, id, body)
 }

@@ -3,6 +3,8 @@
 package call
 
 import (
+	"bytes"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -91,6 +93,62 @@ func (BoolReply) Codec() pack.Codec[BoolReply] {
 		Parse: func(b []byte) (r BoolReply, err error) {
 			in := pack.NewCursor(b)
 			return decodeBoolReply(&in)
+		},
+	}
+}
+
+// appendRemembered appends r to b as a msgpack array.
+func appendRemembered(b []byte, r Remembered) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendBytes(b, r.Value)
+	return b
+}
+
+// decodeRemembered decodes one Remembered, skipping any fields that a later version added.
+func decodeRemembered(in *pack.Cursor) (r Remembered, err error) {
+	more := in.Fields(1)
+	r.Value = bytes.Clone(in.Bytes())
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Remembered) Codec() pack.Codec[Remembered] {
+	return pack.Codec[Remembered]{
+		Append: appendRemembered,
+		Parse: func(b []byte) (r Remembered, err error) {
+			in := pack.NewCursor(b)
+			return decodeRemembered(&in)
+		},
+	}
+}
+
+// appendRequestQuery appends r to b as a msgpack array.
+func appendRequestQuery(b []byte, r RequestQuery) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendBytes(b, r.Client[:])
+	b = pack.AppendUint(b, r.Seq)
+	return b
+}
+
+// decodeRequestQuery decodes one RequestQuery, skipping any fields that a later version added.
+func decodeRequestQuery(in *pack.Cursor) (r RequestQuery, err error) {
+	more := in.Fields(2)
+	if r.Client, err = grid.ReadID(in); err != nil {
+		return r, err
+	}
+	r.Seq = in.Uint()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (RequestQuery) Codec() pack.Codec[RequestQuery] {
+	return pack.Codec[RequestQuery]{
+		Append: appendRequestQuery,
+		Parse: func(b []byte) (r RequestQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeRequestQuery(&in)
 		},
 	}
 }

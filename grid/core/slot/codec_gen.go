@@ -200,3 +200,67 @@ func (Ahead) Codec() pack.Codec[Ahead] {
 		},
 	}
 }
+
+// appendClientList appends r to b as a msgpack array.
+func appendClientList(b []byte, r clientList) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendArray(b, len(r.clients))
+	for i := range r.clients {
+		b = pack.AppendBytes(b, r.clients[i][:])
+	}
+	return b
+}
+
+// decodeClientList decodes one clientList, skipping any fields that a later version added.
+func decodeClientList(in *pack.Cursor) (r clientList, err error) {
+	more := in.Fields(1)
+	count := in.Array()
+	var list []grid.ID
+	for range count {
+		var e grid.ID
+		if e, err = grid.ReadID(in); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.clients = list
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (clientList) Codec() pack.Codec[clientList] {
+	return pack.Codec[clientList]{
+		Append: appendClientList,
+		Parse: func(b []byte) (r clientList, err error) {
+			in := pack.NewCursor(b)
+			return decodeClientList(&in)
+		},
+	}
+}
+
+// appendStepIDsQuery appends r to b as a msgpack array.
+func appendStepIDsQuery(b []byte, r stepIDsQuery) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendUint(b, r.skip)
+	return b
+}
+
+// decodeStepIDsQuery decodes one stepIDsQuery, skipping any fields that a later version added.
+func decodeStepIDsQuery(in *pack.Cursor) (r stepIDsQuery, err error) {
+	more := in.Fields(1)
+	r.skip = in.Uint()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (stepIDsQuery) Codec() pack.Codec[stepIDsQuery] {
+	return pack.Codec[stepIDsQuery]{
+		Append: appendStepIDsQuery,
+		Parse: func(b []byte) (r stepIDsQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeStepIDsQuery(&in)
+		},
+	}
+}

@@ -17,13 +17,13 @@ type Command struct {
 }
 
 // commandFields is the length of an encoded Command. Its elements are Slot, Kind, the four fields
-// of ID (Client, Seq, Low and Mark) and Body. ID.Lasting follows only if it is set.
+// of ID (Client, Seq, Low and Mark) and Body. ID.Life follows unless it is grid.Brief.
 const commandFields = 7
 
 // Append appends the command in its log format.
 func (c *Command) Append(b []byte) []byte {
 	fields := commandFields
-	if c.ID.Lasting {
+	if c.ID.Life != grid.Brief {
 		fields++
 	}
 	b = pack.AppendArray(b, fields)
@@ -34,8 +34,8 @@ func (c *Command) Append(b []byte) []byte {
 	b = pack.AppendUint(b, c.ID.Low)
 	b = pack.AppendUint(b, uint64(c.ID.Mark))
 	b = append(b, c.Body...)
-	if c.ID.Lasting {
-		b = pack.AppendBool(b, true)
+	if c.ID.Life != grid.Brief {
+		b = pack.AppendUint(b, uint64(c.ID.Life))
 	}
 	return b
 }
@@ -51,9 +51,9 @@ func (c *Command) Decode(in *pack.Cursor) error {
 	c.ID.Seq, c.ID.Low = in.Uint(), in.Uint()
 	mark := in.Uint()
 	c.Body = in.Raw()
-	c.ID.Lasting = false
+	life := uint64(grid.Brief)
 	if more > 0 {
-		c.ID.Lasting = in.Bool()
+		life = in.Uint()
 		more--
 	}
 	if err := in.End(more); err != nil {
@@ -66,11 +66,14 @@ func (c *Command) Decode(in *pack.Cursor) error {
 		return fmt.Errorf("decode a command: kind %d, want at most 65535", kind)
 	case mark > math.MaxUint32:
 		return fmt.Errorf("decode a command: mark %d, want at most 2^32-1", mark)
+	case life > uint64(grid.OfStep):
+		return fmt.Errorf("decode a command: a request id with the unknown life %d", life)
 	case len(client) != len(c.ID.Client):
 		return fmt.Errorf("decode a command: a client id of %d bytes, want 16", len(client))
 	}
 	c.Slot, c.Kind = grid.Slot(number), grid.Kind(kind)
 	c.ID.Mark = uint32(mark)
+	c.ID.Life = grid.Life(life)
 	copy(c.ID.Client[:], client)
 	return nil
 }

@@ -22,7 +22,8 @@
 //	    stamp = max(stamp+1, entry time in µs). Only an operator sets it back (rewind.go).
 //	I3  A request id executes at most once until RowLife after its client's last write, in
 //	    logical time, less up to a second. This holds even if the client's row is evicted.
-//	    An id that is Lasting has grid.LastingTime instead.
+//	    An id that is Lasting has grid.LastingTime instead. One that is OfStep is never evicted,
+//	    and its RowLife begins when StepIDsTask finds that the step has ended.
 //	I4  Outbox messages are applied exactly once, in order per source and destination.
 //	I5  A clone never changes. It may be encoded on another goroutine while the
 //	    slot keeps changing.
@@ -35,15 +36,16 @@
 //	head      [format, stamp, request row count, last message number, message count,
 //	          source count], plus the list of optional features (see featuresAlways)
 //	          and the number of buckets of evicted clients, if there are any, and
-//	          then the rows and buckets of lasting ids, if there are any
+//	          then the rows and buckets of lasting ids and of steps, if there are any
 //	features  the Encode output of each
 //	outbox    [destination, number, kind, body]   by destination and number
 //	applied   [source, number]                    by source
 //	requests  [client, low, used, [seq, mark, result, …]]   least recently used first
 //	evicted   [expiry, count], then count × [hash, seq]     for each bucket
 //	lasting   requests and evicted again, for the ids that are Lasting
+//	steps     and again, for the ids that are OfStep
 //
 // Limits: OutboxBytesMax for the outbox, ClientsMax clients with request ids, RowsMax clients with
 // results, grid.RequestsMax results per client, ResultBytesMax per result and KeptBytesMax for all
-// results of the slot. Lasting ids have the same limits, and count separately.
+// results of the slot. The ids of each grid.Life count separately.
 package slot

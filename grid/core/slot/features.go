@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/gate"
 	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
@@ -123,14 +124,14 @@ func Events() (all []*event.Type) {
 	return all
 }
 
-// Tasks returns the tasks of all features. See grid.Feature.Task.
+// Tasks returns the tasks of all features, and StepIDsTask. See grid.Feature.Task.
 func Tasks(s *grid.Services, log *slog.Logger) (all grid.Tasks) {
 	for i := range features.All {
 		if f := &features.All[i]; f.Task != nil {
 			all = append(all, f.Task(s, log))
 		}
 	}
-	return all
+	return append(all, StepIDsTask(s, log))
 }
 
 // Pushes lists the pushes of all features.
@@ -240,6 +241,10 @@ func Commands() []grid.Op {
 		grid.Op{Kind: KindSweep, Name: "slot.sweep", Write: true, Idempotent: true},
 		grid.Op{Kind: kindRewind, Name: "slot.rewind", Write: true, Idempotent: true, Frees: true,
 			Since: rewindLevel},
+		grid.Op{Kind: kindForgetSteps, Name: "slot.forget_steps", Write: true, Idempotent: true,
+			Frees: true, Since: grid.StepIDsLevel},
+		grid.Op{Kind: call.KindRemember, Name: "slot.remember", Write: true,
+			Since: grid.StepIDsLevel},
 		step(KindMoveLoad, "load"),
 		step(KindMoveBegin, "begin"), step(KindMoveSent, "sent"), step(KindMoveFreeze, "freeze"),
 		step(KindMoveCancel, "cancel"), step(KindMoveDrop, "drop"), step(KindMovePart, "part"),

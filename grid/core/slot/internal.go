@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -70,10 +71,12 @@ func strict(h grid.Handler[*Slot]) grid.Handler[*Slot] {
 }
 
 var internalCommands = grid.Handlers[*Slot]{
-	KindDeliver:      (*Slot).deliver,
-	KindAcknowledged: strict(grid.Action((*Slot).acknowledged)),
-	KindSettle:       strict(grid.Command((*Slot).settle)),
-	KindDeleteUser:   grid.Action((*Slot).deleteUser),
+	KindDeliver:       (*Slot).deliver,
+	KindAcknowledged:  strict(grid.Action((*Slot).acknowledged)),
+	KindSettle:        strict(grid.Command((*Slot).settle)),
+	KindDeleteUser:    grid.Action((*Slot).deleteUser),
+	kindForgetSteps:   grid.Action((*Slot).forgetSteps),
+	call.KindRemember: grid.Command((*Slot).remember),
 	KindDue: grid.Action(func(s *Slot, t *grid.Turn, _ struct{}) error {
 		if !s.outbox.full() {
 			s.tick(t)

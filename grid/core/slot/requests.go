@@ -73,7 +73,7 @@ type page struct {
 // requests is a slot's table for deduplicating writes. Rows are stored in copy-on-write pages and
 // linked in LRU order. The index is not cloned; decoding rebuilds it.
 type requests struct {
-	lasts    bool // the table holds the ids that are Lasting
+	holds    grid.Life // of the table's ids
 	gen      uint64
 	tableGen uint64 // differs from gen while the pages slice may be shared with a clone
 	pages    []*page
@@ -171,7 +171,8 @@ func (t *requests) admitClient(id *grid.RequestID, stamp int64, level uint64) (u
 		low = max(low, highest+1)
 	}
 	if t.live >= RowsMax {
-		if level < expiryLevel || t.live+t.evicted.count >= ClientsMax {
+		mayEvict := level >= expiryLevel && t.holds != grid.OfStep
+		if !mayEvict || t.live+t.evicted.count >= ClientsMax {
 			return 0, t.errFull()
 		}
 		t.evictOldest()
@@ -182,7 +183,7 @@ func (t *requests) admitClient(id *grid.RequestID, stamp int64, level uint64) (u
 // evictOldest drops the least recently active client's results. Its retries are then rejected.
 func (t *requests) evictOldest() {
 	t.evicted.add(t.at(t.oldest-1), t.life())
-	t.removeOldest()
+	t.remove(t.oldest - 1)
 }
 
 // record stores a newly executed request's result for retries. o is the index of the client's row,

@@ -1,6 +1,10 @@
 package slot
 
-import "math"
+import (
+	"math"
+
+	"github.com/thronggrid/throng/grid"
+)
 
 const (
 	// expiryLevel is the feature level from which a full request table evicts its oldest row, and
@@ -19,11 +23,11 @@ const (
 
 // ExpiryDue returns the logical time at which the slot needs a KindDue command to free expired
 // request ids, or math.MaxInt64 if it has none.
-func (s *Slot) ExpiryDue() int64 { return min(s.requests.due(), s.lasting.due()) }
+func (s *Slot) ExpiryDue() int64 { return min(s.requests.due(), s.lasting.due(), s.steps.due()) }
 
 func (t *requests) due() int64 {
 	due := int64(math.MaxInt64)
-	if t.oldest != 0 {
+	if t.hasExpiringRows() {
 		due = t.at(t.oldest-1).used + t.life() + expiryDelay
 	}
 	if t.evicted.count > 0 {
@@ -32,21 +36,22 @@ func (t *requests) due() int64 {
 	return due
 }
 
+func (t *requests) hasExpiringRows() bool { return t.oldest != 0 && t.holds != grid.OfStep }
+
 // expire removes up to limit clients that have been idle for t.life from the request table. It
 // also drops all expired entries of t.evicted.
 func (t *requests) expire(stamp int64, limit int) {
 	t.evicted.expire(stamp)
-	for ; limit > 0 && t.oldest != 0 && stamp-t.at(t.oldest-1).used >= t.life(); limit-- {
-		t.removeOldest()
+	for ; limit > 0 && t.hasExpiringRows() && stamp-t.at(t.oldest-1).used >= t.life(); limit-- {
+		t.remove(t.oldest - 1)
 	}
 	if t.live*sparseRatio < int(t.count) {
 		t.shrink()
 	}
 }
 
-// removeOldest removes the least recently used row.
-func (t *requests) removeOldest() {
-	o := t.oldest - 1
+// remove removes the row at index o.
+func (t *requests) remove(o uint32) {
 	r := t.at(o)
 	r.each(func(_ uint64, _ uint32, result []byte) { t.bytes -= len(result) })
 	delete(t.index, r.client)
@@ -60,7 +65,7 @@ func (t *requests) removeOldest() {
 // does not change the table's encoding.
 func (t *requests) shrink() {
 	old := *t
-	*t = requests{lasts: old.lasts, gen: old.gen, tableGen: old.gen, bytes: old.bytes,
+	*t = requests{holds: old.holds, gen: old.gen, tableGen: old.gen, bytes: old.bytes,
 		evicted: old.evicted}
 	for o := old.oldest; o != 0; o = old.at(o - 1).next {
 		from := old.at(o - 1)

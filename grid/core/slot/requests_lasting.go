@@ -7,8 +7,8 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 )
 
-// lastingLevel is the feature level from which a slot keeps a grid.RequestID that is Lasting in a
-// second table. Each table expires in order of use, which needs one lifetime for all its rows.
+// lastingLevel is the feature level from which a slot has a request table for each grid.Life.
+// A table expires in order of use, which needs one lifetime for all its rows.
 const lastingLevel = 8
 
 var errLastingFull = &fault.Error{Code: fault.ResourceExhausted, Retry: time.Minute,
@@ -17,7 +17,7 @@ var errLastingFull = &fault.Error{Code: fault.ResourceExhausted, Retry: time.Min
 
 // tableOf returns the table that deduplicates a request.
 func (s *Slot) tableOf(id *grid.RequestID, level uint64) *requests {
-	if !id.Lasting || level < lastingLevel {
+	if id.Life == grid.Brief || level < lastingLevel {
 		return &s.requests
 	}
 	// The first attempt may have arrived before the level rose.
@@ -27,12 +27,16 @@ func (s *Slot) tableOf(id *grid.RequestID, level uint64) *requests {
 	if s.requests.evicted.highest(&id.Client) > 0 {
 		return &s.requests
 	}
+	if id.Life == grid.OfStep {
+		return &s.steps
+	}
 	return &s.lasting
 }
 
-// life returns how long the table keeps a client after its last use, in microseconds.
+// life returns how long the table keeps a client after its last use, in microseconds. For a
+// step, that time begins when the step has ended.
 func (t *requests) life() int64 {
-	if t.lasts {
+	if t.holds == grid.Lasting {
 		return grid.LastingTime.Microseconds()
 	}
 	return RowLife
@@ -40,8 +44,11 @@ func (t *requests) life() int64 {
 
 // errFull returns the error for a new client that does not fit.
 func (t *requests) errFull() error {
-	if t.lasts {
+	switch t.holds {
+	case grid.Lasting:
 		return errLastingFull
+	case grid.OfStep:
+		return errStepsFull
 	}
 	return errRowsFull
 }

@@ -13,7 +13,7 @@ import (
 
 // writeKey adds a point under an idempotency key. The command passes through its log format.
 func (s *crowdSlot) writeKey(t *testing.T, key byte) []byte {
-	s.add.ID = grid.RequestID{Client: grid.ID{key}, Seq: 1, Low: 1, Lasting: true}
+	s.add.ID = grid.RequestID{Client: grid.ID{key}, Seq: 1, Low: 1, Life: grid.Lasting}
 	in := pack.NewCursor(s.add.Append(nil))
 	var c Command
 	if err := c.Decode(&in); err != nil {

@@ -79,6 +79,7 @@ func (s *Slot) rewind(t *grid.Turn, at int64) {
 	s.versions.stamp, s.versions.touched = -1, allFeatures
 	s.requests.rewind(at)
 	s.lasting.rewind(at)
+	s.steps.rewind(at)
 	for _, f := range s.states {
 		if f, ok := f.(grid.RewoundState); ok {
 			f.Rewind(t, by)

@@ -104,10 +104,11 @@ func (s *Slot) AddSizes(z *Sizes) {
 			z.OldestUnarchived = earlier(z.OldestUnarchived, since)
 		}
 	}
-	recent, lasting := s.requests.size(), s.lasting.size()
+	for _, ids := range [...]grid.Size{s.requests.size(), s.lasting.size(), s.steps.size()} {
+		z.Requests = z.Requests.Plus(ids)
+		z.FullestRequests = larger(z.FullestRequests, ids)
+	}
 	outbox := grid.Size{Count: int64(s.outbox.count), Bytes: int64(s.outbox.bytes)}
-	z.Requests = z.Requests.Plus(recent).Plus(lasting)
-	z.FullestRequests = larger(z.FullestRequests, larger(recent, lasting))
 	z.Outbox, z.FullestOutbox = z.Outbox.Plus(outbox), larger(z.FullestOutbox, outbox)
 	s.outbox.queues.Scan(func(_ uint16, q *queue) bool {
 		z.OldestOutbox = earlier(z.OldestOutbox, int64(q.messages[0].sent)*1_000_000)
@@ -131,7 +132,8 @@ type diskState interface {
 // Bytes returns the approximate size of all the slot's data, in memory and on disk. It may run
 // concurrently with other reads, but not with Apply.
 func (s *Slot) Bytes() int64 {
-	all := s.requests.size().Bytes + s.lasting.size().Bytes + int64(s.outbox.bytes)
+	all := s.requests.size().Bytes + s.lasting.size().Bytes + s.steps.size().Bytes +
+		int64(s.outbox.bytes)
 	for _, f := range s.states {
 		if f == nil {
 			continue

@@ -8,6 +8,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/internal/features"
 	"github.com/thronggrid/throng/grid/pack"
@@ -22,12 +23,14 @@ type Slot struct {
 	outbox   outbox
 	requests requests
 	lasting  requests // see tableOf
+	steps    requests
 	versions versions
 }
 
 // New returns an empty slot.
 func New() *Slot {
-	return &Slot{outbox: outbox{applied: newNumberMap()}, lasting: requests{lasts: true}}
+	return &Slot{outbox: outbox{applied: newNumberMap()},
+		lasting: requests{holds: grid.Lasting}, steps: requests{holds: grid.OfStep}}
 }
 
 // Apply executes a command, given the timestamp of its log entry in microseconds. It appends the
@@ -49,6 +52,7 @@ func (s *Slot) Apply(t *grid.Turn, at int64, c *Command, out []byte) []byte {
 	if c.Kind == KindDue && t.FeatureLevel >= expiryLevel {
 		s.requests.expire(s.stamp, expiresDueMax)
 		s.lasting.expire(s.stamp, expiresDueMax)
+		s.steps.expire(s.stamp, expiresDueMax)
 	}
 	if c.Kind == kindRewind && t.FeatureLevel >= rewindLevel {
 		s.rewind(t, at)
@@ -100,6 +104,9 @@ func (s *Slot) dispatch(t *grid.Turn, c *Command, out []byte) ([]byte, error) {
 		s.writable(session.KindOpen).(*session.Sessions).MoveStatuses(t)
 	}
 	if c.Kind>>8 == 0 {
+		if t.FeatureLevel < newest && t.FeatureLevel < since[c.Kind] {
+			return out, unknownKind(c.Kind)
+		}
 		return internalCommands.Run(s, lacks, t, c.Kind, c.Body, out)
 	}
 	if t.FeatureLevel < newest {
@@ -147,6 +154,10 @@ func (s *Slot) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 var internalQueries = grid.Handlers[*Slot]{
 	kindAhead:   grid.Query((*Slot).ahead),
 	kindHasUser: grid.Query((*Slot).hasUser),
+
+	kindStepIDs:        grid.Query((*Slot).stepIDs),
+	kindUnendedSteps:   grid.Query((*Slot).unendedSteps),
+	call.KindSucceeded: grid.Query((*Slot).succeeded),
 }
 
 // lacks is the prefix of the error for an unknown kind.
@@ -176,7 +187,8 @@ func (s *Slot) Due() int64 {
 func (s *Slot) Clone() *Slot {
 	s.versions.advance(s.stamp)
 	return &Slot{stamp: s.stamp, states: s.states.clone(), versions: s.versions,
-		outbox: s.outbox.clone(), requests: s.requests.clone(), lasting: s.lasting.clone()}
+		outbox: s.outbox.clone(), requests: s.requests.clone(), lasting: s.lasting.clone(),
+		steps: s.steps.clone()}
 }
 
 // Digest returns a hash of the slot's encoded state. Equal states have equal digests.

@@ -17,16 +17,10 @@ const (
 
 // Encode writes a snapshot of the slot's whole state.
 func (s *Slot) Encode(e *pack.Encoder) {
-	later, buckets := s.later(), len(s.requests.evicted.buckets)
-	lasts := s.lasting.live > 0 || s.lasting.evicted.count > 0
+	later, counts := s.later(), s.optionalCounts()
 	fields := headFields
-	switch {
-	case lasts:
-		fields += 4
-	case buckets > 0:
-		fields += 2
-	case len(later) > 0:
-		fields++
+	if len(later) > 0 || len(counts) > 0 {
+		fields += 1 + len(counts)
 	}
 	b := pack.AppendArray(e.Begin(), fields)
 	b = pack.AppendUint(b, format)
@@ -38,18 +32,26 @@ func (s *Slot) Encode(e *pack.Encoder) {
 	if fields > headFields {
 		b = pack.AppendBytes(b, later)
 	}
-	if buckets > 0 || lasts {
-		b = pack.AppendUint(b, uint64(buckets))
-	}
-	if lasts {
-		b = pack.AppendUint(b, uint64(s.lasting.live))
-		b = pack.AppendUint(b, uint64(len(s.lasting.evicted.buckets)))
+	for _, n := range counts {
+		b = pack.AppendUint(b, uint64(n))
 	}
 	e.End(b)
 	s.encodeFeatures(e)
 	s.outbox.encode(e)
 	s.requests.encode(e)
 	s.lasting.encode(e)
+	s.steps.encode(e)
+}
+
+// optionalCounts returns the sizes of the request tables that end a snapshot's head. It omits
+// trailing zeros, so that a slot without them has the encoding of earlier releases.
+func (s *Slot) optionalCounts() []int {
+	counts := []int{len(s.requests.evicted.buckets),
+		s.lasting.live, len(s.lasting.evicted.buckets), s.steps.live, len(s.steps.evicted.buckets)}
+	for len(counts) > 0 && counts[len(counts)-1] == 0 {
+		counts = counts[:len(counts)-1]
+	}
+	return counts
 }
 
 // Decode reads one slot written by Encode and leaves any following data unread.
@@ -68,16 +70,14 @@ func Decode(d *pack.Decoder) (*Slot, error) {
 		later = bytes.Clone(in.Bytes())
 		more--
 	}
-	var buckets uint64
-	if more > 0 {
-		buckets = in.Uint()
-		more--
-	}
-	var lastingRows, lastingBuckets uint64
-	if more > 1 {
-		lastingRows = in.Uint()
-		lastingBuckets = in.Uint()
-		more -= 2
+	var buckets, lastingRows, lastingBuckets, stepRows, stepBuckets uint64
+	for _, count := range []*uint64{
+		&buckets, &lastingRows, &lastingBuckets, &stepRows, &stepBuckets,
+	} {
+		if more > 0 {
+			*count = in.Uint()
+			more--
+		}
 	}
 	if err := in.End(more); err != nil {
 		return nil, fmt.Errorf("decode a slot's head: %w", err)
@@ -96,6 +96,9 @@ func Decode(d *pack.Decoder) (*Slot, error) {
 	}
 	if err := s.lasting.decode(d, lastingRows, lastingBuckets); err != nil {
 		return nil, fmt.Errorf("decode lasting request ids: %w", err)
+	}
+	if err := s.steps.decode(d, stepRows, stepBuckets); err != nil {
+		return nil, fmt.Errorf("decode the request ids of steps: %w", err)
 	}
 	return s, nil
 }

@@ -2,6 +2,7 @@ package slot
 
 import (
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/internal/features"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -41,6 +42,7 @@ func (s *Slot) touch(kind grid.Kind) {
 		}
 	case kind == KindDeliver: // touch is called for each delivered message instead
 	case kind == KindAcknowledged, kind == KindSettle: // these change only the outbox
+	case kind == kindForgetSteps, kind == call.KindRemember: // and these only the request ids
 	default:
 		v.touched = allFeatures
 	}

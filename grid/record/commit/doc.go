@@ -35,9 +35,10 @@
 //
 // Rows live for one to two periods after their last use, and clients stop retrying after half a
 // period. For each client's first write in a period, up to two expired rows are deleted. Expire
-// deletes the rest. No row expires just after an outage, because a job retries for that long.
+// deletes the rest.
 // The row of a request id that is Lasting is dated grid.LastingTime ahead. Like other rows, such
 // rows are limited by disk space: the gate refuses new writes, and nothing expires early.
+// The row of an id that is OfStep never expires, and is deleted with DeleteSteps.
 //
 // # Invariants
 //

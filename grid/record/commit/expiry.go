@@ -20,8 +20,8 @@ type expiry struct {
 // expiresAtOnce is how many clients are deleted together.
 const expiresAtOnce = 64
 
-// A write whose reply was lost as an outage began is retried when the outage ends, however long
-// that takes, and must then find its outcome. So nothing expires just after a silence.
+// Below grid.StepIDsLevel, a step's request ids expire. A write whose reply was lost as an outage
+// began must find its outcome when the outage ends, so nothing expires just after a silence.
 const (
 	// silenceMax is the longest time between two commits that is too short for a row to expire.
 	silenceMax = period / 2

@@ -48,7 +48,7 @@ type row struct {
 	period  uint64 // 10-minute period of the last write; 0 for a new client
 	kept    []outcome
 	changed bool
-	lasting bool
+	life    grid.Life
 }
 
 // outcome is the result of one write. A result loaded from the table is in outcome.stored, and a
@@ -89,7 +89,7 @@ func (t *rows) begin(requests []*request) {
 		if !known {
 			at = len(t.all)
 			t.at[id.Client] = at
-			t.all = append(t.all, row{client: id.Client, lasting: id.Lasting})
+			t.all = append(t.all, row{client: id.Client, life: id.Life})
 			t.keys = append(t.keys, []record.Value{record.UUID(id.Client)})
 		}
 		t.of = append(t.of, at)
@@ -191,8 +191,11 @@ func (t *rows) store(tx record.Tx, now int64, out []byte) error {
 		}
 		key := t.keys[i]
 		current := uint64(now / period)
-		if r.lasting {
+		switch r.life {
+		case grid.Lasting:
 			current += lastingPeriods
+		case grid.OfStep:
+			current += stepPeriods
 		}
 		if r.period != current {
 			t.renewed++

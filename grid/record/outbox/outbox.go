@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/push"
 	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/record"
+	"github.com/thronggrid/throng/grid/record/commit"
 )
 
 // Table stores the commands whose delivery is not yet confirmed.
@@ -44,12 +45,19 @@ type pushed struct {
 // Update runs f in a record transaction, possibly more than once, and then sends the queued
 // commands and pushes. The plan may be nil; see record.Update.
 func Update(ctx context.Context, s *grid.Services, p *record.Plan, f func(*Tx) error) error {
+	return Once(ctx, s, grid.RequestID{}, p, f)
+}
+
+// Once is like Update, with a request id as in commit.Once. A repeat does nothing.
+func Once(
+	ctx context.Context, s *grid.Services, id grid.RequestID, p *record.Plan, f func(*Tx) error,
+) error {
 	var done *Tx
-	err := record.Update(ctx, s.Records, p, func(tx record.Tx) error {
+	isRepeat, err := commit.Once(ctx, s, id, p, func(tx record.Tx) error {
 		done = &Tx{Tx: tx, Now: s.Clock.Micros(), services: s}
 		return f(done)
 	})
-	if err != nil || len(done.commands)+len(done.pushes) == 0 {
+	if err != nil || isRepeat || len(done.commands)+len(done.pushes) == 0 {
 		return err
 	}
 	// The transaction has committed, so deliver even if the client has gone.

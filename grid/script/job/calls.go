@@ -11,14 +11,13 @@ import (
 	"github.com/thronggrid/throng/grid"
 )
 
-// WithHistory wraps a grid.Calls so that a job's operations and queries are recorded, and are
-// replayed if the job runs again. Calls made outside a job, and raw slot commands, are not
-// recorded.
+// WithHistory wraps a grid.Calls so that a job's operations, queries and commands are recorded,
+// and are replayed if the job runs again. Calls made outside a job are not recorded.
 func WithHistory(calls grid.Calls) grid.Calls { return withHistory{calls} }
 
 // WithoutHistory returns a context whose calls are not recorded, even inside a job.
 func WithoutHistory(ctx context.Context) context.Context {
-	return context.WithValue(ctx, historyKey{}, nil)
+	return context.WithValue(grid.WithStepRequest(ctx, grid.RequestID{}), historyKey{}, nil)
 }
 
 type withHistory struct{ grid.Calls }
@@ -60,6 +59,27 @@ func (c withHistory) Query(
 	}
 	return j.read(ctx, keyOf(kind, binary.BigEndian.AppendUint32(nil, uint32(slot)), body),
 		func(ctx context.Context) ([]byte, error) { return j.Calls.Query(ctx, slot, kind, body) })
+}
+
+// Command implements grid.Calls.
+func (c withHistory) Command(
+	ctx context.Context, slot grid.Slot, kind grid.Kind, body []byte,
+) ([]byte, error) {
+	if j := historyOf(ctx); j != nil {
+		return j.decided(j.write(ctx, commandWrite(slot, kind, body)))
+	}
+	return c.Calls.Command(ctx, slot, kind, body)
+}
+
+// Repeat implements grid.Calls. An idempotent command is recorded too, because its reply can
+// differ the second time.
+func (c withHistory) Repeat(
+	ctx context.Context, slot grid.Slot, kind grid.Kind, body []byte,
+) ([]byte, error) {
+	if Recorded(ctx) {
+		return c.Command(ctx, slot, kind, body)
+	}
+	return c.Calls.Repeat(ctx, slot, kind, body)
 }
 
 // WithStableRandom wraps a grid.Calls so that Random returns the same bytes when a job is replayed.

@@ -1,8 +1,7 @@
 // Package job runs work once per cluster, on any node: leaderboard reset callbacks and scheduled
 // functions. Each of a job's writes is applied exactly once even if nodes crash, provided that the
-// writes depend only on reads made through WithHistory, the function does not change, and another
-// node takes over while slots still remember the request IDs. docs/howto/jobs.md describes what
-// happens otherwise.
+// writes depend only on reads made through WithHistory, and the function does not change.
+// docs/howto/jobs.md describes what happens otherwise.
 //
 //	Plan        lists the wanted jobs; package module sends it with the modules
 //	Add         enqueues a job from a slot's Apply, through the outbox; AddWithReceipt

@@ -22,7 +22,7 @@ func (s *Jobs) hold(_ *grid.Turn, c holdCommand) error {
 }
 
 // isHeld reports whether a job must wait for the game to open. A job that has started may resume,
-// because its writes are recognised only for a limited time.
+// so that a payout does not stay half done.
 func (s *Jobs) isHeld(w *waiting, now int64) bool {
 	if s.heldFrom == 0 || now < s.heldFrom || w.claim != 0 {
 		return false

@@ -13,7 +13,7 @@ import (
 // Journal is the history of a function that runs outside the queue. Its owner stores it, and
 // ensures that only one node at a time can add to it. A match keeps one with its checkpoint.
 type Journal struct {
-	ID      grid.ID // unique, and the same in every run
+	ID      grid.ID // unique, and the same in every run; its owner must list it: see grid.OfStep
 	Entries []byte  // from earlier runs; an incomplete last entry is ignored
 	// Store saves entries after the present ones. OUT_OF_RANGE means that they do not fit, which
 	// fails only the function's write. Any other error interrupts the run.

@@ -4,6 +4,9 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // wanted is a write that the job requests in the current run.
@@ -127,12 +130,25 @@ func (j *history) send(ctx context.Context, by grid.Caller, w *write) ([]byte, e
 	}
 	id := grid.RequestID{Client: j.client, Seq: w.number, Low: w.number,
 		Mark: grid.MarkOf(w.fields)}
+	if j.Calls.AtLevel(grid.StepIDsLevel) {
+		id.Life = grid.OfStep
+	}
 	if o := j.open; o != nil && o.answer == nil && w.number-o.number < grid.RequestsMax {
 		// Keep slots from discarding the stored reply to the previous run's last write, because
 		// that write may still be resent.
 		id.Low = o.number
 	}
+	isRetry := false
 	reply, err := j.await(ctx, 0, func(ctx context.Context) ([]byte, error) {
+		// If this process was paused since the last attempt, another node may have finished the
+		// step, and the stores may have dropped its request ids.
+		if isRetry && j.journal != nil && !j.journal.IsOwner() {
+			return nil, errNotResent
+		}
+		isRetry = true
+		if w.kind&slotCommand != 0 {
+			return j.sendCommand(ctx, w, id)
+		}
 		return j.Calls.CallNumbered(ctx, by, w.kind, w.request, id)
 	})
 	j.noteAnswer(entryAnswer, w.number, reply, err)
@@ -140,4 +156,23 @@ func (j *history) send(ctx context.Context, by grid.Caller, w *write) ([]byte, e
 		w.answer = &answer{reply, err}
 	}
 	return reply, err
+}
+
+// errNotResent is transient, so that await stops the run and records no answer.
+var errNotResent = &fault.Error{Code: fault.Unavailable, Unknown: true,
+	Message: "another node continues"}
+
+// slotCommand is added to the kind of a write that is a slot's internal command, and not an
+// operation. Its fields are the slot's number and the command's body.
+const slotCommand grid.Kind = 0x8000
+
+func commandWrite(slot grid.Slot, kind grid.Kind, body []byte) *wanted {
+	fields := append(pack.AppendUint(nil, uint64(slot)), body...)
+	return &wanted{request: request{fields, 2}, kind: kind | slotCommand}
+}
+
+func (j *history) sendCommand(ctx context.Context, w *write, id grid.RequestID) ([]byte, error) {
+	in := pack.NewCursor(w.fields)
+	slot := grid.Slot(in.Uint())
+	return j.Calls.Command(call.WithID(ctx, id), slot, w.kind&^slotCommand, in.Rest())
 }

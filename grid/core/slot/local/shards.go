@@ -119,6 +119,17 @@ func (s *Shards) Apply(c *slot.Command) []byte {
 // Slots returns the slots that have been used. Do not access them while requests are running.
 func (s *Shards) Slots() map[grid.Slot]*slot.Slot { return s.slots }
 
+// EachUsed calls f for each slot that has applied a command. No request runs meanwhile.
+func (s *Shards) EachUsed(f func(grid.Slot, *slot.Slot)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for n, at := range s.slots {
+		if at.Stamp() != 0 {
+			f(n, at)
+		}
+	}
+}
+
 // Records returns the record tables.
 func (s *Shards) Records() record.Store { return s.records }
 
