@@ -14,9 +14,10 @@ import (
 
 	"github.com/heroiclabs/nakama-common/runtime"
 
-	"github.com/thronggrid/throng/grid/core/budget"
+	gonk "github.com/thronggrid/throng/golang/nk"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/callback"
+	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/script/limit"
 	"github.com/thronggrid/throng/grid/script/nk"
 )
@@ -34,6 +35,7 @@ type call struct {
 	*script.Call
 	ctx   context.Context
 	log   runtime.Logger
+	nk    *gonk.Module // the Module's, or one for the call's step
 	state nk.Module
 	value any // the result
 	out   [1]nk.Value
@@ -80,6 +82,10 @@ func (v vm) Run(ctx context.Context, sc *script.Call) ([]nk.Value, error) {
 	defer m.running.Add(-1)
 
 	c.Call, c.ctx, c.log = sc, m.newContext(own, sc.Origin()), m.env.Load().log.of(k)
+	c.nk = m.nk
+	if job.Recorded(ctx) {
+		c.nk = m.nk.InStep(c.ctx)
+	}
 	err := guard(func() (err error) {
 		c.value, err = f.run(c)
 		return err

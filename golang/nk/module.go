@@ -42,7 +42,8 @@ type Game interface {
 // Module implements runtime.NakamaModule. Call Attach before its other methods.
 type Module struct {
 	game Game
-	node atomic.Pointer[attached]
+	node *atomic.Pointer[attached]
+	step context.Context // see InStep; may be nil
 }
 
 type attached struct {
@@ -53,7 +54,11 @@ type attached struct {
 var _ runtime.NakamaModule = (*Module)(nil)
 
 // New returns the Module for a game.
-func New(game Game) *Module { return &Module{game: game} }
+func New(game Game) *Module { return &Module{game: game, node: new(atomic.Pointer[attached])} }
+
+// InStep returns a Module whose calls belong to a step, whatever context they are given. That ends
+// when job.Recorded becomes false for the step's context.
+func (m *Module) InStep(step context.Context) *Module { return &Module{m.game, m.node, step} }
 
 // Attach makes later calls use the given node.
 func (m *Module) Attach(n Node) { m.node.Store(&attached{n, backend.NewAPI(&n.Host.Node, nil)}) }
@@ -84,6 +89,9 @@ func (m *Module) begin(ctx context.Context) *call {
 	c := &call{attached: m.node.Load(), game: m.game}
 	if ctx == nil {
 		ctx = context.Background()
+	}
+	if m.step != nil && job.Recorded(m.step) && !job.Recorded(ctx) {
+		ctx = m.step
 	}
 	if c.attached != nil {
 		c.api = c.attached.api
