@@ -93,7 +93,8 @@ func (c *call) authenticateTokenGenerate(
 }
 
 func (c *call) sessionLogout(userID, token, refresh string) {
-	check(c.Host.Logins.Logout(c.ctx, parseID(userID, "expects valid user id"), token, refresh))
+	user := parseID(userID, "expects valid user id")
+	check(c.Host.Logins.LogoutWith(c.ctx, c.api.Accounts(), user, token, refresh))
 }
 
 func (c *call) linkID(userID, provider, id, password string) {

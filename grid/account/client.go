@@ -3,6 +3,7 @@ package account
 import (
 	"bytes"
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
@@ -245,11 +246,18 @@ func (c *Client) Delete(ctx context.Context, user grid.ID) error {
 // reserve gives a user the username or identity in r.handle, in two steps. First it reserves
 // r.handle. Then it sends the user's slot a command of the given kind, which uses the reservation.
 // It returns the reply to that command.
-func (c *Client) reserve(ctx context.Context, kind grid.Kind, r *body) ([]byte, error) {
-	if err := c.hold(ctx, r); err != nil {
-		return nil, err
+func (c *Client) reserve(ctx context.Context, kind grid.Kind, r *body) (reply []byte, err error) {
+	for range racesMax {
+		if err := c.hold(ctx, r); err != nil {
+			return nil, err
+		}
+		reply, err = c.command(ctx, kind, r)
+		// A step that resumes between the two commands has an old reservation.
+		if !errors.Is(err, errLate) {
+			break
+		}
 	}
-	return c.command(ctx, kind, r)
+	return reply, err
 }
 
 // hold reserves r.handle, and sets r.until to the reservation's expiry.
@@ -266,7 +274,9 @@ func (c *Client) command(ctx context.Context, kind grid.Kind, r *body) ([]byte, 
 	if kind == KindCreate { // safe to retry: Login handles an existing account
 		command = c.Calls.Repeat
 	}
-	return command(ctx, grid.SlotOf(r.user[:]), kind, r.append(nil))
+	// No operation needs the same kind of command twice for one user.
+	id := grid.StepRequest(ctx).Part(grid.MarkOf(r.user[:]) + uint32(kind))
+	return command(call.WithID(ctx, id), grid.SlotOf(r.user[:]), kind, r.append(nil))
 }
 
 // change sends a command to the user's slot and discards the reply.

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 )
@@ -16,9 +17,16 @@ func (h *Host) command(kind grid.Kind, c *change) ([]byte, error) {
 // repeat sends a command to a match's slot. It retries until the slot accepts or rejects the
 // command, or the node stops. Only kindStart can end with an unknown outcome before that.
 func (h *Host) repeat(id grid.ID, kind grid.Kind, body []byte) ([]byte, error) {
+	return h.repeatAs(grid.RequestID{}, id, kind, body)
+}
+
+// repeatAs is like repeat, with a request id.
+func (h *Host) repeatAs(
+	request grid.RequestID, id grid.ID, kind grid.Kind, body []byte,
+) ([]byte, error) {
 	slot := grid.SlotOf(match.Key(id))
 	for {
-		ctx, cancel := context.WithTimeout(h.ctx, commandTimeout)
+		ctx, cancel := context.WithTimeout(call.WithID(h.ctx, request), commandTimeout)
 		reply, err := h.slots().Repeat(ctx, slot, kind, body)
 		cancel()
 		if err == nil {

@@ -2,9 +2,16 @@ package authoritative
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"time"
 
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/lobby"
+	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/pack"
 )
 
 // errStartLost means that a new match was never stored, or has already ended. Its id must not be
@@ -12,13 +19,117 @@ import (
 var errStartLost = &fault.Error{Code: fault.Aborted, Unknown: true,
 	Message: "the match's node lost contact with the cluster while it created the match"}
 
+// newMatch is a request to a host to start a match.
+type newMatch struct {
+	*CreateRequest
+	lobby string         // the key of its lobby, if Play creates it
+	start grid.RequestID // for kindStart, if a step creates it
+}
+
+func isCreation(what byte) bool {
+	return what == askCreate || what == askCreateIn || what == askCreateOnce
+}
+
+// startFields is the number of fields of the request id in askCreateOnce.
+const startFields = 3
+
+// readCreation reads the n fields of a message for which isCreation is true.
+func readCreation(what byte, in *pack.Cursor, n int) (q newMatch, err error) {
+	switch what {
+	case askCreate:
+		q.CreateRequest, err = readCreate(in, n)
+	case askCreateIn:
+		q.CreateRequest, err = readCreate(in, n-1)
+		q.lobby = string(in.String())
+	case askCreateOnce:
+		q.CreateRequest, err = readCreate(in, n-startFields)
+		copy(q.start.Client[:], in.Bytes())
+		q.start.Seq = in.Uint()
+		q.start.Low = in.Uint()
+		q.start.Life = grid.OfStep
+	}
+	return q, cmp.Or(err, in.Err())
+}
+
+// createOnce creates a match for a step. Every attempt uses the same id, and the match's slot
+// remembers that the match has started, even after it has ended.
+func (g gateway) createOnce(
+	ctx context.Context, r *CreateRequest, request grid.RequestID,
+) (CreateReply, error) {
+	id := g.Matches.Place(ctx, r.Module)
+	first, err := call.Remember(ctx, g.Calls, request.Part(0), id[:])
+	if err != nil {
+		return CreateReply{}, err
+	}
+	copy(id[:], first)
+	start := request.Part(1)
+	message := r.Append(newMessage(askCreateOnce, id, r.Fields()+startFields))
+	message = pack.AppendBytes(message, start.Client[:])
+	message = pack.AppendUint(pack.AppendUint(message, start.Seq), start.Low)
+	for {
+		hasStarted, err := call.Succeeded(ctx, g.Calls, grid.SlotOf(match.Key(id)), start)
+		if hasStarted || err != nil {
+			return CreateReply{id}, err
+		}
+		_, err = g.Matches.Ask(ctx, id, message)
+		if !errors.Is(err, errStartLost) || ctx.Err() != nil {
+			return CreateReply{id}, err
+		}
+	}
+}
+
+// playOnce serves Play. A step gets its first reply again, because the seats by which Play
+// recognises a retry last only for seconds.
+func (g gateway) playOnce(ctx context.Context, c *grid.Caller, r *PlayRequest) (PlayReply, error) {
+	request := grid.StepRequest(ctx).Part(1)
+	if request.Seq == 0 {
+		return g.play(ctx, c, r)
+	}
+	first, err := call.Recall(ctx, g.Calls, request)
+	if err == nil && first == nil {
+		var reply PlayReply
+		reply, err = g.play(ctx, c, r)
+		if err == nil {
+			first, err = call.Remember(ctx, g.Calls, request, appendPlayReply(nil, reply))
+		}
+	}
+	if err != nil {
+		return PlayReply{}, err
+	}
+	in := pack.NewCursor(first)
+	return decodePlayReply(&in)
+}
+
+// createWithCodeOnce is createWithNewCode for a step. Every attempt uses the same code, and so
+// finds the match of an earlier attempt.
+func (s *seeker) createWithCodeOnce(ctx context.Context, request grid.RequestID) (grid.ID, error) {
+	for range lobby.CodeTries {
+		code := lobby.NewCode(s.Calls.Random)
+		_, err := lobby.Find(ctx, s.Calls, lobby.CodeKey(s.create.Module, code))
+		if err == nil {
+			continue
+		}
+		if fault.CodeOf(err) != fault.NotFound {
+			return grid.ID{}, err
+		}
+		first, err := call.Remember(ctx, s.Calls, request.Part(0), []byte(code))
+		if err != nil {
+			return grid.ID{}, err
+		}
+		s.request.Lobby = lobby.CodeKey(s.create.Module, string(first))
+		s.creates = createIfNeeded
+		return s.find(ctx)
+	}
+	return grid.ID{}, lobby.ErrCodeTaken
+}
+
 // create initializes the handler of a new match, and stores the match's record in its slot.
-func (l *loop) create(params []byte) error {
+func (l *loop) create(q newMatch) error {
 	if err := l.code.open(); err != nil {
 		return err
 	}
 	l.deadline.pin()
-	s, err := l.handler.Init(params)
+	s, err := l.handler.Init([]byte(q.Params))
 	if err != nil {
 		return err
 	}
@@ -46,17 +157,20 @@ func (l *loop) create(params []byte) error {
 		l.keeper.hurry()
 		l.keeper.unsaved = true
 	}
-	return l.storeFirst(&c)
+	return l.storeFirst(&c, q.start)
 }
 
 // storeFirst stores the record of a new match.
 //
 // After an unknown outcome, it asks whether the record exists, instead of sending it again. Another
 // node may have taken the match over and ended it since, and the slot would then accept the record
-// a second time (I13).
-func (l *loop) storeFirst(c *change) error {
-	_, err := l.host.command(kindStart, c)
-	if err != nil && fault.Of(err).Unknown {
+// a second time (I13). It also asks after a success with a request id, which may be an earlier
+// attempt's.
+func (l *loop) storeFirst(c *change, request grid.RequestID) error {
+	_, err := l.host.repeatAs(request, c.ID, kindStart, c.append(nil))
+	isUnknown := err != nil && fault.Of(err).Unknown
+	mayBeEarlier := err == nil && request.Seq != 0
+	if isUnknown || mayBeEarlier {
 		// A claim at the record's own epoch changes nothing, and succeeds only for its owner.
 		_, err = l.host.command(kindClaim, &change{record: l.record})
 	}

@@ -92,7 +92,7 @@ var Feature = grid.Feature{
 			Join.ServedBy(readJoin, g.join, appendJoinReply),
 			Signal.ServedBy(readSignal, g.signal, appendSignalReply),
 			grid.Prepared(Get, prepareGet),
-			Play.ServedBy(readPlay, g.play, appendPlayReply),
+			Play.ServedBy(readPlay, g.playOnce, appendPlayReply),
 			Watch.ServedBy(readWatch, g.watch, appendJoinReply),
 			Find.ServedBy(readFind, g.find, appendPlayReply),
 		}

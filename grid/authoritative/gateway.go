@@ -48,6 +48,9 @@ func (g gateway) create(
 	if err := c.Limits.CheckData(len(r.Params)); err != nil {
 		return CreateReply{}, err
 	}
+	if request := grid.StepRequest(ctx); request.Seq != 0 {
+		return g.createOnce(ctx, r, request)
+	}
 	for {
 		id := g.Matches.Place(ctx, r.Module)
 		_, err := g.Matches.Ask(ctx, id, r.Append(newMessage(askCreate, id, r.Fields())))

@@ -323,6 +323,9 @@ func (g gateway) usersOf(ctx context.Context, c *grid.Caller, r *PlayRequest) ([
 
 // createWithNewCode tries random codes until one is unused.
 func (s *seeker) createWithNewCode(ctx context.Context) (id grid.ID, err error) {
+	if request := grid.StepRequest(ctx); request.Seq != 0 {
+		return s.createWithCodeOnce(ctx, request)
+	}
 	for range lobby.CodeTries {
 		s.request.Lobby = lobby.CodeKey(s.create.Module, lobby.NewCode(s.Calls.Random))
 		id, err = s.find(ctx)

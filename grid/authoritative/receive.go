@@ -59,12 +59,12 @@ func (h *Host) takeRequest(from uint32, message []byte, done answer) error {
 		return nil
 	case askRecall, askDeliver:
 		return h.takeDetourRequest(from, message[0], &in, done)
-	case askCreate, askCreateIn:
-		q, lobby, err := readCreation(message[0], &in, n-1)
+	case askCreate, askCreateIn, askCreateOnce:
+		q, err := readCreation(message[0], &in, n-1)
 		if err != nil {
 			return err
 		}
-		if started, err := h.create(id, q, lobby, done); started || err != nil {
+		if started, err := h.create(id, q, done); started || err != nil {
 			return err
 		}
 		// This is a retry and the match is already running, so just report success.
@@ -170,17 +170,6 @@ func readRequest(what byte, in *pack.Cursor, n int) (r request, err error) {
 	return r, cmp.Or(err, in.Err())
 }
 
-// readCreation reads the n fields of askCreate or askCreateIn.
-func readCreation(what byte, in *pack.Cursor, n int) (_ *CreateRequest, lobby string, _ error) {
-	if what == askCreate {
-		q, err := readCreate(in, n)
-		return q, "", err
-	}
-	q, err := readCreate(in, n-1)
-	lobby = string(in.String())
-	return q, lobby, cmp.Or(err, in.Err())
-}
-
 func readIDs(in *pack.Cursor, n int) (all []grid.ID, _ error) {
 	for range n {
 		id, err := grid.ReadID(in)
@@ -193,9 +182,7 @@ func readIDs(in *pack.Cursor, n int) (all []grid.ID, _ error) {
 }
 
 // create starts a match, unless it is already running.
-func (h *Host) create(
-	id grid.ID, q *CreateRequest, lobby string, done answer,
-) (started bool, _ error) {
+func (h *Host) create(id grid.ID, q newMatch, done answer) (started bool, _ error) {
 	if leads, _ := h.Cluster.Leads(grid.SlotOf(match.Key(id))); !leads {
 		return false, errElsewhere
 	}
@@ -207,9 +194,9 @@ func (h *Host) create(
 			"the node has reached the limit of %d matches; add nodes", MatchesPerNodeMax)
 	}
 	r := record{ID: id, Open: true, Module: q.Module,
-		host: h.Cluster.Self(), lobby: lobby}
+		host: h.Cluster.Self(), lobby: q.lobby}
 	return h.start(r, func(l *loop) error {
-		err := l.create([]byte(q.Params))
+		err := l.create(q)
 		done(nil, err)
 		if err != nil {
 			l.rescan = true    // to take over a record that another attempt has stored meanwhile

@@ -19,27 +19,28 @@ import (
 // A reply starts with a status byte. On success the byte is 0 and the result follows. On failure it
 // is 1 and the error follows.
 const (
-	tellData     byte = iota + 1
-	askLoad           // carries a handler's name, and returns Host.loadFor
-	askCreate         // starts a match; carries a CreateRequest
-	askJoin           // a join attempt; carries an Applicant, returns a JoinReply
-	askSignal         // carries a signal's data and returns the handler's answer
-	askHandOver       // carries the previous host's epoch and returns the saved match
-	askWithdraw       // reports that an accepted session failed to join
-	askState          // returns the tick, followed by the match's state as JSON
-	askParts          // returns SharedParts as JSON
-	askCreateIn       // like askCreate, followed by the key of the match's lobby
-	askSeats          // reserves seats; carries the users' IDs
-	askAdmit          // like askSeats, if the handler accepts a user; carries an admission
-	askStop           // ends the match for an operator
-	askJoined         // waits until the handler has seen a session join, and returns its error
-	askSettle         // runs Ended again for an operator
-	askDiscard        // deletes an unsettled match
-	tellReturned      // inputs whose match does not run on the sender
-	askRecall         // carries a slot, and whether it has moved; returns its inputs first
-	askDeliver        // carries a slot and its inputs, and succeeds only on its leader
-	askWatch          // like askJoin for a spectator, followed by the code
-	askSave           // stores the matches of a stopping node
+	tellData      byte = iota + 1
+	askLoad            // carries a handler's name, and returns Host.loadFor
+	askCreate          // starts a match; carries a CreateRequest
+	askJoin            // a join attempt; carries an Applicant, returns a JoinReply
+	askSignal          // carries a signal's data and returns the handler's answer
+	askHandOver        // carries the previous host's epoch and returns the saved match
+	askWithdraw        // reports that an accepted session failed to join
+	askState           // returns the tick, followed by the match's state as JSON
+	askParts           // returns SharedParts as JSON
+	askCreateIn        // like askCreate, followed by the key of the match's lobby
+	askSeats           // reserves seats; carries the users' IDs
+	askAdmit           // like askSeats, if the handler accepts a user; carries an admission
+	askStop            // ends the match for an operator
+	askJoined          // waits until the handler has seen a session join, and returns its error
+	askSettle          // runs Ended again for an operator
+	askDiscard         // deletes an unsettled match
+	tellReturned       // inputs whose match does not run on the sender
+	askRecall          // carries a slot, and whether it has moved; returns its inputs first
+	askDeliver         // carries a slot and its inputs, and succeeds only on its leader
+	askWatch           // like askJoin for a spectator, followed by the code
+	askSave            // stores the matches of a stopping node
+	askCreateOnce      // like askCreate, followed by the request id for kindStart
 )
 
 // newMessage returns the header of a message about a match. fields is the number of fields after
@@ -69,7 +70,7 @@ func (h *Host) Ask(ctx context.Context, id grid.ID, message []byte) ([]byte, err
 		if e.Code != fault.Unavailable || mayRunTwice {
 			return nil, err
 		}
-		if message[0] != askCreate && message[0] != askCreateIn {
+		if !isCreation(message[0]) {
 			_, err := call.Do(ctx, h.slots(), grid.Caller{Server: true}, Get, &GetRequest{id})
 			if fault.CodeOf(err) == fault.NotFound && !h.mayAwaitOperator(ctx, id, message[0]) {
 				return nil, err

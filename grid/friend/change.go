@@ -108,11 +108,13 @@ func (s changer) change(
 		}
 		by.name = x.Username
 	}
-	err = s.apply(ctx, by, others, do)
+	id := grid.StepRequest(ctx)
+	err = s.apply(ctx, id.Part(0), by, others, do)
 	if len(others) > 1 && fault.CodeOf(err) == fault.ResourceExhausted && fault.Of(err).Retry == 0 {
 		// A limit was reached. Make the changes that come before the one that exceeds it.
 		for i := range others {
-			if err = s.apply(ctx, by, others[i:i+1], do); err != nil {
+			err = s.apply(ctx, id.Part(uint32(1+i)), by, others[i:i+1], do)
+			if err != nil {
 				break
 			}
 		}
@@ -121,8 +123,10 @@ func (s changer) change(
 }
 
 // apply changes a user's relationships with other players in one transaction.
-func (s changer) apply(ctx context.Context, by requester, others []grid.ID, do change) error {
-	return outbox.Update(ctx, s.services, planChanges(by, others, do), func(tx *outbox.Tx) error {
+func (s changer) apply(
+	ctx context.Context, id grid.RequestID, by requester, others []grid.ID, do change,
+) error {
+	return outbox.Once(ctx, s.services, id, planChanges(by, others, do), func(tx *outbox.Tx) error {
 		for _, other := range others {
 			if err := apply(tx, by, other, do); err != nil {
 				return err

@@ -22,7 +22,8 @@ type change struct {
 // update loads a group, calls f and saves any changes, in one transaction. The none argument is the
 // error to return if the group does not exist.
 func (s *service) update(ctx context.Context, p *plan, none error, f func(*change) error) error {
-	return outbox.Update(ctx, &s.Services, &p.Plan, func(tx *outbox.Tx) error {
+	id := grid.StepRequest(ctx).Part(0)
+	return outbox.Once(ctx, &s.Services, id, &p.Plan, func(tx *outbox.Tx) error {
 		was, err := load(tx, p.group)
 		if err != nil {
 			return err

@@ -47,7 +47,8 @@ func (s *service) create(
 	p := newPlan(id)
 	p.Get(Names, record.String(r.Name))
 	p.Scan(Members, groupsOf(user))
-	err = outbox.Update(ctx, &s.Services, &p.Plan, func(tx *outbox.Tx) error {
+	request := grid.StepRequest(ctx).Part(0)
+	err = outbox.Once(ctx, &s.Services, request, &p.Plan, func(tx *outbox.Tx) error {
 		x := &change{tx, stored{Group: *r.group(user, tx.Now)}, &s.Services}
 		x.ID = id
 		if there, err := load(tx, x.ID); err != nil {
@@ -64,6 +65,22 @@ func (s *service) create(
 		}
 		reply.Group = x.Group
 		return nil
+	})
+	if isRepeat := err == nil && reply.Group.ID != id; isRepeat {
+		return s.created(ctx, id)
+	}
+	return reply, err
+}
+
+// created returns the reply for a group that an earlier attempt has created.
+func (s *service) created(ctx context.Context, id grid.ID) (reply CreateReply, _ error) {
+	reply.Group.ID = id // all that is known if the group has been deleted since
+	err := s.Records.View(ctx, func(from record.Reader) error {
+		g, err := load(from, id)
+		if g != nil {
+			reply.Group = g.Group
+		}
+		return err
 	})
 	return reply, err
 }

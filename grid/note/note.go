@@ -13,6 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/record"
+	"github.com/thronggrid/throng/grid/record/commit"
 )
 
 // The limits on notes.
@@ -140,13 +141,15 @@ func (s notes) add(ctx context.Context, _ *grid.Caller, r *AddRequest) (Done, er
 	if n.ID == (grid.ID{}) {
 		s.Calls.Random(n.ID[:])
 	}
-	return Done{}, s.Records.Update(ctx, func(tx record.Tx) error {
+	id := grid.StepRequest(ctx).Part(0)
+	_, err := commit.Once(ctx, s.Services, id, nil, func(tx record.Tx) error {
 		row, err := tx.Get(table, n.key()...)
 		if was, _ := parseStored(row); err != nil || was.Text == n.Text && was.Author == n.Author {
 			return err
 		}
 		return tx.Put(table, n.row())
 	})
+	return Done{}, err
 }
 
 // Put stores a note in another feature's transaction.

@@ -113,7 +113,7 @@ func PerTransaction(contentBytes int) int {
 func (s sender) add(ctx context.Context, n *Notification, users []grid.ID) error {
 	parts := slices.Collect(slices.Chunk(users, PerTransaction(len(n.Content))))
 	return call.Each(len(parts), func(i int) error {
-		return s.deliver(ctx, delivery{n, parts[i]})
+		return s.deliver(ctx, grid.StepRequest(ctx).Part(uint32(i)), delivery{n, parts[i]})
 	})
 }
 
@@ -126,7 +126,7 @@ func (s sender) addEach(ctx context.Context, all []Kept) error {
 		}
 		deliveries[i] = delivery{&all[i].Notification, []grid.ID{all[i].User}}
 	}
-	return s.deliver(ctx, deliveries...)
+	return s.deliver(ctx, grid.StepRequest(ctx).Part(0), deliveries...)
 }
 
 // delivery is a notification with its recipients.
@@ -139,7 +139,7 @@ var errBroadcast = errors.New("an id belongs to a broadcast")
 
 // deliver notifies users in one transaction. It skips the users who already have a notification as
 // a broadcast.
-func (s sender) deliver(ctx context.Context, all ...delivery) error {
+func (s sender) deliver(ctx context.Context, id grid.RequestID, all ...delivery) error {
 	p, ids := new(record.Plan), []grid.ID(nil)
 	for _, d := range all {
 		if d.Persistent {
@@ -167,7 +167,7 @@ func (s sender) deliver(ctx context.Context, all ...delivery) error {
 		}
 		return err
 	}
-	err := outbox.Update(ctx, s.services, p, send)
+	err := outbox.Once(ctx, s.services, id, p, send)
 	if err != errBroadcast {
 		return err
 	}
@@ -181,7 +181,7 @@ func (s sender) deliver(ctx context.Context, all ...delivery) error {
 		}
 	}
 	ids, p.Appends = nil, false // the broadcasts have been dealt with
-	return outbox.Update(ctx, s.services, p, send)
+	return outbox.Once(ctx, s.services, id, p, send)
 }
 
 // outOfTime reports whether this request has spent longer than sendingMax on broadcasting n.

@@ -19,6 +19,7 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/record"
+	"github.com/thronggrid/throng/grid/record/commit"
 )
 
 // entry is a code or a rate limit. A limit expires when it has refilled.
@@ -132,7 +133,8 @@ func (s *service) issue(
 		limits = limitIDs("trusted "+purpose, x)
 	}
 	limited := false
-	err := s.Records.Update(ctx, func(tx record.Tx) error {
+	request := grid.StepRequest(ctx).Part(0)
+	isRepeat, err := commit.Once(ctx, s.Services, request, nil, func(tx record.Tx) error {
 		rows, err := tx.GetMany(table, tables.Keys(limits)...)
 		entries := []entry{{codeID(purpose, x, m.Code), now + life}}
 		limited = false
@@ -148,6 +150,9 @@ func (s *service) issue(
 		}
 		return err
 	})
+	if isRepeat { // an earlier attempt has issued the code
+		return nil, err
+	}
 	if err == nil && limited {
 		err = fault.New(fault.ResourceExhausted, "user %v has had too many e-mails", x.User)
 	}
@@ -170,7 +175,8 @@ func (s *service) redeem(
 ) error {
 	ctx, cancel := clock.WithTimeout(context.WithoutCancel(ctx), s.Clock, redeemTimeout)
 	defer cancel()
-	err := s.Records.Update(ctx, func(tx record.Tx) error {
+	request := grid.StepRequest(ctx).Part(0)
+	_, err := commit.Once(ctx, s.Services, request, nil, func(tx record.Tx) error {
 		if err := s.check(tx, id); err != nil {
 			return err
 		}

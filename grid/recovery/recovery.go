@@ -216,7 +216,14 @@ func (s *service) sendReset(
 	if _, err := account.NewIdentity(account.Email, r.Email); err != nil {
 		return Done{}, err
 	}
-	return Done{}, s.queue(ctx, c, &mailRequest{address: r.Email, language: r.Language})
+	trusted := c.Server && !c.Script
+	return Done{}, s.queue(ctx, c, r.Language, func(ctx context.Context) (*grid.Mail, error) {
+		x, err := s.owner(ctx, r.Email)
+		if err != nil || x.Email() == "" {
+			return nil, err
+		}
+		return s.issue(ctx, ForReset, x, r.Language, trusted)
+	})
 }
 
 func (s *service) sendVerification(
@@ -228,11 +235,16 @@ func (s *service) sendVerification(
 	} else if x.Email() == "" {
 		return Done{}, fault.New(fault.FailedPrecondition, "The account has no e-mail address.")
 	}
-	return Done{}, s.queue(ctx, c, &mailRequest{user: x.User, language: r.Language})
+	trusted := c.Server && !c.Script
+	return Done{}, s.queue(ctx, c, r.Language, func(ctx context.Context) (*grid.Mail, error) {
+		return s.issue(ctx, ForVerify, x, r.Language, trusted)
+	})
 }
 
-// queue checks a request for an e-mail, completes it and hands it over.
-func (s *service) queue(ctx context.Context, c *grid.Caller, r *mailRequest) error {
+func (s *service) queue(
+	ctx context.Context, c *grid.Caller, language string,
+	compose func(context.Context) (*grid.Mail, error),
+) error {
 	if _, none := s.Records.(record.None); none {
 		return record.ErrNone
 	} else if s.Mailer == nil {
@@ -240,8 +252,10 @@ func (s *service) queue(ctx context.Context, c *grid.Caller, r *mailRequest) err
 	} else if err := cmp.Or(grid.CheckText("language", r.language), s.admit(c)); err != nil {
 		return err
 	}
-	r.trusted = c.Server && !c.Script
-	return s.accept(ctx, r)
+	id := grid.StepRequest(ctx)
+	return s.Mailer.Queue(func(ctx context.Context) (*grid.Mail, error) {
+		return compose(grid.WithStepRequest(ctx, id))
+	})
 }
 
 // accountOf returns the account that a request is about.
@@ -292,8 +306,11 @@ func (s *service) prepareReset(
 		return nil, nil, err
 	}
 	// Only a valid code is worth a password hash, and a busy node must not use up the code.
-	id := codeID(ForReset, x, r.Code)
-	err = s.Records.View(ctx, func(v record.Reader) error { return s.check(v, id) })
+	// A step skips this check, because its earlier attempt may have used the code.
+	if grid.StepRequest(ctx).Seq == 0 {
+		id := codeID(ForReset, x, r.Code)
+		err = s.Records.View(ctx, func(v record.Reader) error { return s.check(v, id) })
+	}
 	if err == nil {
 		secret, err = s.accounts.HashPassword(ctx, r.Password)
 	}

@@ -22,6 +22,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/record"
+	"github.com/thronggrid/throng/grid/record/commit"
 )
 
 // A report copies this many messages before and after the reported one, and this much of each.
@@ -84,7 +85,8 @@ func (s service) create(ctx context.Context, c *grid.Caller, q *CreateRequest) (
 	if p.Get(cases, record.UUID(r.user)); r.Reporter != (grid.ID{}) {
 		p.Get(senders, record.UUID(r.Reporter))
 	}
-	return Done{}, record.Update(ctx, s.Records, p, r.file)
+	_, err = commit.Once(ctx, s.Services, grid.StepRequest(ctx).Part(0), p, r.file)
+	return Done{}, err
 }
 
 // copyMessages adds the reported message and its context to r, as the caller sees them.

@@ -72,8 +72,15 @@ func (s *Server) matchToken(match grid.ID) (string, error) {
 
 // Logout revokes the given tokens of a user, or all of the user's tokens if both are empty.
 func (s *Server) Logout(ctx context.Context, user grid.ID, token, refresh string) error {
+	return s.LogoutWith(ctx, &s.service.Accounts, user, token, refresh)
+}
+
+// LogoutWith is like Logout, but writes through the given client.
+func (s *Server) LogoutWith(
+	ctx context.Context, c *account.Client, user grid.ID, token, refresh string,
+) error {
 	if token == "" && refresh == "" {
-		return s.revoke(ctx, credential.Login{User: user}, false)
+		return s.revoke(ctx, c, credential.Login{User: user}, false)
 	}
 	for _, given := range []struct {
 		token   string
@@ -90,19 +97,21 @@ func (s *Server) Logout(ctx context.Context, user grid.ID, token, refresh string
 		if err != nil || login.User != user {
 			return fault.New(fault.InvalidArgument, "%s token invalid.", given.what)
 		}
-		if err := s.revoke(ctx, login, given.refresh); err != nil {
+		if err := s.revoke(ctx, c, login, given.refresh); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (s *Server) revoke(ctx context.Context, login credential.Login, refresh bool) error {
+func (s *Server) revoke(
+	ctx context.Context, c *account.Client, login credential.Login, refresh bool,
+) error {
 	// Refreshing keeps the login ID, so the login may have other tokens that expire later than the
 	// one being revoked. To cover them, remember the logout for a refresh token's full lifetime.
 	until := s.options.Now().Add(s.logins.Lifetimes().Refresh + credential.Leeway).UnixMicro()
 	if login.BeganOnNakama() { // the lifetime of Nakama's tokens is unknown
 		until = math.MaxInt64
 	}
-	return s.service.Accounts.Logout(ctx, login.User, login.ID, refresh, until)
+	return c.Logout(ctx, login.User, login.ID, refresh, until)
 }

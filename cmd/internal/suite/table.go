@@ -254,12 +254,13 @@ var unraced = []string{
 	"TestInspectSaysWhatOpenRefuses", "TestInspectSaysWhatIsRefused", "TestDecodeInPieces",
 	"TestALogThatLostItsEndIsRefused", "TestACrashWhileTablesGetNewVersions", "TestDamageIsNoticed",
 	"TestWhatCannotBeReadIsStillThere", "TestLeadersDieAtEachStep", "TestBrokenLinks",
+	"TestLongOutageDuringAStep",
 	// They fill a state machine to its limits, or compare it with a model at length.
 	"TestAUserHasSoManySessions", "TestASlotHasSoManySessionsAndTokens", "TestFullStreamOrSlot",
 	"TestTailWaitsForTheArchive", "TestRewindKeepsRequestIDs", "TestLargeMetadata",
 	"TestRanksOfALargeSpreadBoard", "TestRetriedReversalIsReported", "TestSameResultsAsAScan",
 	"TestCoarseIndexMatchesModel", "TestReleasedLevelsAreClosed", "TestCrowdOfClients",
-	"TestRulesDecideTheBalance",
+	"TestRulesDecideTheBalance", "TestEveryChangeAppliesOnce",
 	// They count bytes or work.
 	"TestOldPeriodsLeaveMemory", "TestIdleBoardsLeaveMemory", "TestIdleMatchesLeaveMemory",
 	"TestMemoryPerFollow", "TestBytesPerObject", "TestPagesVisitFewEntries", "TestIdleHTTPIsSmall",

@@ -59,7 +59,12 @@ var Feature = grid.Feature{
 			if err := c.Limits.CheckMetadata(size); err != nil {
 				return Reply{}, err
 			}
-			if r.publish(s.Events.NewBatch(), c); s.Published != nil {
+			if id := grid.StepRequest(ctx); id.Seq != 0 && r.ID == (grid.ID{}) {
+				r.ID = grid.ClientID(id.Client, pack.AppendUint(nil, id.Seq))
+			}
+			r.publish(s.Events.NewBatch(), c)
+			if s.Published != nil {
+				ctx = grid.WithStepRequest(ctx, grid.RequestID{}) // the game's code gets it
 				s.Published(ctx, c, r.Name, r.Properties, r.Timestamp)
 			}
 			return Reply{}, nil

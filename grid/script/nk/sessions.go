@@ -16,8 +16,9 @@ type Logins interface {
 	// default lifetime.
 	Token(a *account.Account, name string, vars map[string]string, until int64) (
 		token string, expires int64, err error)
-	// Logout revokes the given tokens, or all of the user's tokens if both are empty.
-	Logout(ctx context.Context, user grid.ID, session, refresh string) error
+	// LogoutWith revokes the given tokens, or all of the user's tokens if both are empty. It writes
+	// through the given client, so that a step records that.
+	LogoutWith(ctx context.Context, c *account.Client, user grid.ID, session, refresh string) error
 }
 
 // nk.authenticate_token_generate(userId: string, username?: string, expires?: number,
@@ -38,9 +39,7 @@ func tokenGenerate(c Call) {
 func sessionLogout(c Call) {
 	ctx, user := c.CallContext(), c.id(1, "user ID")
 	token, refresh := c.OptString(2, ""), c.OptString(3, "")
-	var err error
-	c.Wait(func() { err = c.Logins.Logout(ctx, user, token, refresh) })
-	c.check("failed to logout", err)
+	c.check("failed to logout", c.Logins.LogoutWith(ctx, c.api.Accounts(), user, token, refresh))
 }
 
 // sessionDisconnect ends a session, if it exists.

@@ -8,6 +8,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/script/backend"
 	"github.com/thronggrid/throng/grid/script/nk"
 )
 
@@ -24,10 +25,12 @@ func (Logins) Token(
 	return fmt.Sprint("token of ", name, " ", vars), cmp.Or(until, 3600), nil
 }
 
-// Logout succeeds only if both tokens are empty.
-func (Logins) Logout(_ context.Context, _ grid.ID, session, refresh string) error {
+// LogoutWith succeeds only if both tokens are empty. The user need not exist.
+func (Logins) LogoutWith(
+	ctx context.Context, c *account.Client, user grid.ID, session, refresh string,
+) error {
 	if session+refresh != "" {
 		return fault.New(fault.InvalidArgument, "Session token invalid.")
 	}
-	return nil
+	return backend.IgnoreMissing(c.Logout(ctx, user, grid.ID{}, false, 0))
 }

@@ -25,8 +25,9 @@ type World struct {
 	Runtime *script.Runtime
 	Pushes  Pushes
 	Audit   *Audit // nil unless the World is from NewAudited
-
-	shards *slottest.Shards
+	Shards  *slottest.Shards
+	Mails   Mails
+	Events  Events
 }
 
 // New starts a World with the given modules, keyed by file name. The optional callbacks can adjust
@@ -64,6 +65,7 @@ func start(
 		f(&options)
 	}
 	shards := slottest.New()
+	w := &World{TB: t, Shards: shards, Audit: audit}
 	var indexes *index.Indexes
 	var services grid.Services
 	runtime := script.NewEngine(options).New(modules)
@@ -72,12 +74,15 @@ func start(
 	calls := shards.Client(func(s *grid.Services) {
 		indexes = index.New(index.Options{Records: s.Records, Clock: s.Clock, Log: options.Log})
 		s.Indexes, s.Matches, s.Functions = indexes.Serve, matches, runtime
+		s.Mailer = &w.Mails
+		s.Events = w.Events.stream(s.Clock)
 		services = *s
 	})
 	matches.Connect(calls)
 	t.Cleanup(func() { matches.Close(context.Background()) })
 	t.Cleanup(indexes.Close)
-	w := &World{TB: t, Calls: calls, shards: shards, Runtime: runtime, Audit: audit}
+	w.Calls = calls
+	w.Runtime = runtime
 	node := script.Node{Stores: anyReceipt{runtime.PurchaseProviders},
 		Calls: w.Calls, Logins: Logins{}, Gateways: &w.Pushes}
 	if audit != nil {
@@ -115,7 +120,7 @@ func (w *World) CallAs(c *grid.Caller, name, payload string) string {
 func (w *World) Connect(user grid.ID, conn uint64) *grid.Caller {
 	w.Helper()
 	open := session.OpenRequest{User: user, Origin: grid.OriginOf(1, 1), Conn: conn}
-	in := pack.NewCursor(w.shards.Command(w, grid.SlotOf(user[:]), session.KindOpen, &open))
+	in := pack.NewCursor(w.Shards.Command(w, grid.SlotOf(user[:]), session.KindOpen, &open))
 	r, err := session.DecodeOpenReply(&in)
 	if err != nil {
 		w.Fatal(err)
