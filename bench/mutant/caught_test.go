@@ -68,6 +68,8 @@ var otherCatches = []catch{
 	{"stepunstored", sim, "TestSim", `in a ledger more often than in the table's history`},
 	{"stepreseeded", sim, "TestSim", `in a ledger more often than in the table's history`},
 	{"writecutoff", sim, "TestSim", `in a ledger more often than in the table's history`},
+	{"stepidsexpire", sim, "TestLongOutageDuringAStep", `points for \d+ payments|in a ledger more often`},
+	{"stepsunlisted", sim, "TestLongOutageDuringAStep", `points for \d+ payments|in a ledger more often`},
 	{"endedforgets", sim, "TestSim", `For:prize .* in a ledger more often`},
 	{"endedgivesup", sim, "TestSim", `the stakes differ from the prizes`},
 	{"endedkeepsrecord", sim, "TestSim", `the records of \d+ tables remain`},

@@ -28,6 +28,9 @@ func (c *casino) settle() {
 	b.checkShown()
 	b.checkCalls()
 	b.checkWallets()
+	if c.outage != nil {
+		b.checkScores()
+	}
 }
 
 // books is a copy of the casino's records, so that the checks can wait for the database without its lock.

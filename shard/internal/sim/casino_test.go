@@ -28,6 +28,7 @@ type casino struct {
 	w         *world
 	gamblers  []*gambler
 	spectator *guest
+	outage    *outage // nil in most tests
 
 	mu      sync.Mutex
 	tables  []*tableLog        // by table.Number; a creation that has failed leaves one too
@@ -71,7 +72,7 @@ func newCasino(w *world) *casino {
 }
 
 // isOpen reports whether the run has the card game. It adds a sixth to a run's CPU time, so every third seed has none.
-func (c *casino) isOpen() bool { return c.w.seed%3 != 0 }
+func (c *casino) isOpen() bool { return c.w.seed%3 != 0 || c.outage != nil }
 
 // run fills the wallets, and then plays until the faults end.
 func (c *casino) run() {

@@ -202,6 +202,9 @@ func (d *dealer) announce(v view) {
 func (d *dealer) pay(p payment) error {
 	_, err := calls.Do(d.ctx, job.WithHistory(d.life.calls), grid.Caller{Server: true, Script: true}, wallet.Update,
 		&wallet.UpdateRequest{Changes: changesFor(p, d.hasStakes)})
+	if err == nil && d.w.casino.outage != nil {
+		err = d.scorePayment(p)
+	}
 	d.w.log.Debug("pay", "match", d.id, "payment", p, "error", err)
 	if err != nil && d.ctx.Err() != nil {
 		d.overdue = err

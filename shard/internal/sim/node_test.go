@@ -167,6 +167,9 @@ func (n *node) open(l *life, o assembly.Options, err error) {
 		if n.w.retains {
 			n.retain(l, at)
 		}
+		if n.w.casino.outage != nil {
+			n.dropStepIDs(l, at)
+		}
 		return
 	}
 	closed := func() {
