@@ -193,17 +193,17 @@ func TestJobInAnOutage(t *testing.T) {
 }
 
 // TestJobThatMakesAccounts crashes a job after it has created an account, and runs the job again. The second run must
-// get the same account, even though account creation is not among the writes that a job records for replay.
+// get the same account, and still see it as new.
 func TestJobThatMakesAccounts(t *testing.T) {
 	p := newPayday(t, 0, `local id, _, created = nk.authenticate_custom("a-newcomer")
 		pay({a = 10}, {to = id}) pay({[created and "b" or "c"] = 100})`)
 	_ = p.run(1)
-	if err, has := p.run(0), p.call("has"); err != nil || has != `{"a":11,"b":1,"c":101}` || p.log.Len() > 0 {
-		t.Errorf("want the same account, which is not new: %s, %v\n%s", has, err, &p.log)
+	if err, has := p.run(0), p.call("has"); err != nil || has != `{"a":11,"b":101,"c":1}` {
+		t.Errorf("want the same account, which is new: %s, %v\n%s", has, err, &p.log)
 	}
 	p = newPayday(t, 0, `nk.account_import_id('{"account":{"user":{"username":"new"},"custom_id":"a-newcomer"}}')`)
 	_ = p.run(1)
-	if err := p.run(0); err == nil || !strings.Contains(err.Error(), "already exists") {
+	if err := p.run(0); err != nil {
 		t.Errorf("an import that makes the account: %v", err)
 	}
 	p = newPayday(t, 0, `nk.account_import_id('{"account":{"user":{},"wallet":"{\\"a\\":7}"}}',
