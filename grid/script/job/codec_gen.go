@@ -34,7 +34,11 @@ func (holdCommand) Codec() pack.Codec[holdCommand] {
 
 // Fields returns the number of fields that Append appends.
 func (r *Job) Fields() int {
-	return 3
+	n := 3
+	if len(r.Data) > 0 {
+		n = 4
+	}
+	return n
 }
 
 // Append appends the fields of the request to b, without an array header.
@@ -42,15 +46,25 @@ func (r *Job) Append(b []byte) []byte {
 	b = pack.AppendString(b, r.Handler)
 	b = pack.AppendString(b, r.Subject)
 	b = pack.AppendInt(b, r.At)
+	if r.Fields() > 3 {
+		b = pack.AppendBytes(b, []byte(r.Data))
+	}
 	return b
 }
 
 // appendJob appends r to b as a msgpack array.
 func appendJob(b []byte, r Job) []byte {
-	b = pack.AppendArray(b, 3)
+	n := 3
+	if len(r.Data) > 0 {
+		n = 4
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendString(b, r.Handler)
 	b = pack.AppendString(b, r.Subject)
 	b = pack.AppendInt(b, r.At)
+	if n > 3 {
+		b = pack.AppendBytes(b, []byte(r.Data))
+	}
 	return b
 }
 
@@ -60,6 +74,10 @@ func decodeJob(in *pack.Cursor) (r Job, err error) {
 	r.Handler = string(in.String())
 	r.Subject = string(in.String())
 	r.At = in.Int()
+	if more >= 1 {
+		more -= 1
+		r.Data = string(in.Bytes())
+	}
 	err = in.End(more)
 	return r, err
 }
@@ -167,6 +185,9 @@ func appendClaimReply(b []byte, r claimReply) []byte {
 	if r.id != 0 {
 		n = 7
 	}
+	if len(r.data) > 0 {
+		n = 8
+	}
 	b = pack.AppendArray(b, n)
 	if n > 0 {
 		b = pack.AppendUint(b, r.id)
@@ -176,6 +197,9 @@ func appendClaimReply(b []byte, r claimReply) []byte {
 		b = pack.AppendString(b, r.handler)
 		b = pack.AppendString(b, r.subject)
 		b = pack.AppendInt(b, r.at)
+	}
+	if n > 7 {
+		b = pack.AppendBytes(b, []byte(r.data))
 	}
 	return b
 }
@@ -192,6 +216,10 @@ func decodeClaimReply(in *pack.Cursor) (r claimReply, err error) {
 		r.handler = string(in.String())
 		r.subject = string(in.String())
 		r.at = in.Int()
+		if more >= 1 {
+			more -= 1
+			r.data = string(in.Bytes())
+		}
 	}
 	err = in.End(more)
 	return r, err
@@ -365,21 +393,19 @@ func (pieceReply) Codec() pack.Codec[pieceReply] {
 
 // appendAddWithReceiptCommand appends r to b as a msgpack array.
 func appendAddWithReceiptCommand(b []byte, r addWithReceiptCommand) []byte {
-	b = pack.AppendArray(b, 4)
-	b = pack.AppendString(b, r.Job.Handler)
-	b = pack.AppendString(b, r.Job.Subject)
-	b = pack.AppendInt(b, r.Job.At)
+	b = pack.AppendArray(b, 2)
 	b = pack.AppendUint(b, r.receipt)
+	b = appendJob(b, r.job)
 	return b
 }
 
 // decodeAddWithReceiptCommand decodes one addWithReceiptCommand, skipping any fields that a later version added.
 func decodeAddWithReceiptCommand(in *pack.Cursor) (r addWithReceiptCommand, err error) {
-	more := in.Fields(4)
-	r.Job.Handler = string(in.String())
-	r.Job.Subject = string(in.String())
-	r.Job.At = in.Int()
+	more := in.Fields(2)
 	r.receipt = in.Uint()
+	if r.job, err = decodeJob(in); err != nil {
+		return r, err
+	}
 	err = in.End(more)
 	return r, err
 }

@@ -29,7 +29,7 @@ func TestRewardsWaitForTheOpening(t *testing.T) {
 	}
 	_ = s.hold(now, holdCommand{now.Stamp})
 	for _, handler := range []string{BoardReset, TournamentEnd, TournamentReset, Scheduled} {
-		s.add(Job{handler, handler, 100}, holdLevel)
+		s.add(Job{Handler: handler, Subject: handler, At: 100}, holdLevel)
 	}
 	expect("race", Scheduled)
 	_ = s.hold(now, holdCommand{now.Stamp + second}) // opened, and another closure is planned

@@ -62,6 +62,10 @@ const (
 	// dropped if a duplicate is queued or the queue is long. This is safe, because the match's
 	// slot keeps adding the job while events are pending.
 	TurnDue = "turn_due"
+	// MatchTask runs a task that a match has asked for. Job.Subject is "<module>/<task>/<match id>"
+	// and Job.Data is the task's argument. It is queued whatever the Plan lists. It needs feature
+	// level 8.
+	MatchTask = "match_task"
 )
 
 // Job is a unit of work.
@@ -71,10 +75,11 @@ type Job struct {
 	Handler string // the type of job
 	Subject string // the leaderboard, schedule or match that the job is for
 	At      int64  // the due time in Unix seconds
+	Data    string `codec:"omitempty,bytes"` // the function's argument, of up to DataBytesMax
 }
 
 // Add enqueues a job from any slot's Apply. The job is dropped unless the active Plan lists the
-// job's type (j.Handler).
+// job's type (j.Handler), or it is a MatchTask.
 func Add(t *grid.Turn, j Job) {
 	if t.FeatureLevel >= 2 {
 		t.Outbox.Send(home(), kindAdd, appendJob(nil, j))
@@ -119,7 +124,8 @@ func (p *Plan) Set(ctx context.Context, calls grid.Calls) error {
 // Handles reports whether the plan lists a job's handler or schedule.
 func (p *Plan) Handles(j Job) bool {
 	named := func(s Schedule) bool { return j.Handler == Scheduled && s.Name == j.Subject }
-	return slices.Contains(p.Handlers, j.Handler) || slices.ContainsFunc(p.Schedules, named)
+	return j.Handler == MatchTask || slices.Contains(p.Handlers, j.Handler) ||
+		slices.ContainsFunc(p.Schedules, named)
 }
 
 // Include adds the other plan's handlers and schedules that p does not have.

@@ -46,7 +46,9 @@ type waiting struct {
 	receipt grid.Kind
 }
 
-func (w *waiting) size() int64 { return int64(128 + len(w.Handler) + len(w.Subject) + w.bytes) }
+func (w *waiting) size() int64 {
+	return int64(128 + len(w.Handler) + len(w.Subject) + len(w.Data) + w.bytes)
+}
 
 // New returns the state of a slot without jobs.
 func New() *Jobs { return &Jobs{} }
@@ -116,6 +118,13 @@ func (s Schedule) after(stamp int64) int64 {
 }
 
 func (s *Jobs) enqueue(t *grid.Turn, j Job) error {
+	if t.FeatureLevel < stepLevel {
+		j.Data = ""
+	} else if j.Handler == MatchTask {
+		s.last++
+		s.put(s.last, &waiting{Job: j})
+		return nil
+	}
 	err := checkName(j.Subject, subjectBytesMax)
 	if err == nil && slices.Contains(s.plan.Handlers, j.Handler) {
 		s.add(j, t.FeatureLevel)
@@ -184,7 +193,7 @@ func (s *Jobs) claim(t *grid.Turn, c claimCommand) (claimReply, error) {
 	now.history = slices.Clip(w.history[:w.whole])
 	s.put(id, &now)
 	return claimReply{id, now.claim, uint64(now.whole), now.dropped,
-		w.Handler, w.Subject, w.At}, nil
+		w.Handler, w.Subject, w.At, w.Data}, nil
 }
 
 // claimed returns a leased job, or nil if it has ended or another runner has taken it over.
@@ -254,7 +263,8 @@ func (s *Jobs) Tick(t *grid.Turn) {
 			continue
 		}
 		if _, runs := s.byID.Get(x.job); !runs {
-			s.add(Job{Scheduled, s.plan.Schedules[i].Name, x.at}, t.FeatureLevel)
+			s.add(Job{Handler: Scheduled, Subject: s.plan.Schedules[i].Name, At: x.at},
+				t.FeatureLevel)
 			s.timers[i].job = s.last
 		}
 		s.timers[i].at = s.plan.Schedules[i].after(t.Stamp)

@@ -23,7 +23,7 @@ type command struct {
 func sampleCommands() []command {
 	plan := Plan{1, []string{BoardReset}, []Schedule{{"tidy", "@daily"}}}
 	return []command{{kindPlan, plan.Append(nil)},
-		{kindAdd, appendJob(nil, Job{BoardReset, "race", 5})},
+		{kindAdd, appendJob(nil, Job{Handler: BoardReset, Subject: "race", At: 5})},
 		{kindClaim, []byte{0x91, 1}}, {kindNote, noteOf(0, "whole", true)},
 		{kindNote, noteOf(0, "whole", true)}, {kindNote, noteOf(1, "torn", false)}}
 }
@@ -83,7 +83,7 @@ func FuzzDecode(f *testing.F) {
 func TestTooManyWait(t *testing.T) {
 	s := sample(t)
 	for range waitingLimit(2) + 1 {
-		s.add(Job{BoardReset, "race", 5}, 2)
+		s.add(Job{Handler: BoardReset, Subject: "race", At: 5}, 2)
 	}
 	s.Tick(&grid.Turn{Stamp: s.Due()})
 	if w, _ := s.byID.Get(s.timers[0].job); w == nil || w.Handler != Scheduled {
@@ -116,7 +116,7 @@ func TestTurnsDoNotPileUp(t *testing.T) {
 	s := New()
 	add := func(want int) {
 		t.Helper()
-		if s.add(Job{TurnDue, "match", int64(s.last)}, 2); s.byID.Len() != want {
+		if s.add(Job{Handler: TurnDue, Subject: "match", At: int64(s.last)}, 2); s.byID.Len() != want {
 			t.Fatalf("there are %d jobs, want %d", s.byID.Len(), want)
 		}
 	}
@@ -128,7 +128,7 @@ func TestTurnsDoNotPileUp(t *testing.T) {
 	_, _ = s.claim(&grid.Turn{Stamp: claimedAt + lease.Microseconds()}, claimCommand{0}) // claims the first job again
 	add(2)
 	for s = New(); s.byID.Len() < turnQueueMax; {
-		s.add(Job{BoardReset, "race", 5}, 2)
+		s.add(Job{Handler: BoardReset, Subject: "race", At: 5}, 2)
 	}
 	add(turnQueueMax)
 }

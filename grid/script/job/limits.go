@@ -8,6 +8,7 @@ const (
 	SchedulesMax    = 1000     // scheduled functions
 	NameBytesMax    = 256      // the name of a handler or schedule
 	HistoryBytesMax = 32 << 20 // a job's writes, plus its reads before the last write
+	DataBytesMax    = 64 << 10 // Job.Data
 )
 
 // waitingLimit returns how many jobs may be queued or running at a feature level.
@@ -19,6 +20,8 @@ func waitingLimit(level uint64) int {
 }
 
 const (
+	// stepLevel is the feature level from which jobs have data, are retried and are never dropped.
+	stepLevel = 8
 	// turnQueueMax is the queue length from which TurnDue jobs are dropped.
 	turnQueueMax = 1 << 17
 	// subjectBytesMax limits the length of Job.Subject. It must fit the longest board name.

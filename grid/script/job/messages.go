@@ -15,6 +15,7 @@ type claimReply struct {
 	dropped          uint64 `codec:"grouped"` // jobs dropped from a full queue
 	handler, subject string `codec:"grouped"`
 	at               int64  `codec:"grouped"`
+	data             string `codec:"omitempty,bytes"`
 }
 
 // leaseID identifies a job and a runner's lease on it.

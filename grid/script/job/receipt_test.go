@@ -30,8 +30,9 @@ func TestReceiptOnlyAfterSuccess(t *testing.T) {
 		}
 	}
 	_ = s.setPlan(now, Plan{Version: 1, Handlers: []string{BoardReset}})
-	for _, j := range []Job{{BoardReset, "fails", 5}, {BoardReset, "pays", 5}, {TournamentEnd, "unhandled", 5}} {
-		_ = s.enqueueWithReceipt(now, addWithReceiptCommand{j, uint64(kindReceipt)})
+	for _, j := range []Job{{BoardReset, "fails", 5, ""}, {BoardReset, "pays", 5, ""},
+		{TournamentEnd, "unhandled", 5, ""}} {
+		_ = s.enqueueWithReceipt(now, addWithReceiptCommand{uint64(kindReceipt), j})
 	}
 	expect("unhandled")
 

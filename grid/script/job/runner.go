@@ -97,7 +97,7 @@ func (r Runner) claim(ctx context.Context, version uint64) (*claim, error) {
 	if err != nil || c.id == 0 {
 		return nil, err
 	}
-	return &claim{retrier: &retrier{Runner: r}, Job: Job{c.handler, c.subject, c.at},
+	return &claim{retrier: &retrier{Runner: r}, Job: Job{c.handler, c.subject, c.at, c.data},
 		leaseID: leaseID{c.id, c.stamp}, pieces: c.pieces, dropped: c.dropped}, nil
 }
 

@@ -14,7 +14,8 @@ import (
 //   - [last job id, dropped count, job count, …], ending with each schedule's due time and job
 //     id, and then the start of a hold if there is one;
 //   - for each job, [id, claim stamp, lease end, dropped count, complete chunks, all chunks,
-//     handler, subject, due time, kind of receipt (if any)], followed by the chunks of its history.
+//     handler, subject, due time, kind of receipt, data], followed by the chunks of its
+//     history. The last two are omitted if they are empty.
 func (s *Jobs) Encode(e *pack.Encoder) {
 	e.End(s.plan.Append(e.Begin()))
 	fields := 3 + 2*len(s.timers)
@@ -31,16 +32,17 @@ func (s *Jobs) Encode(e *pack.Encoder) {
 	}
 	e.End(b)
 	s.byID.Scan(func(id uint64, w *waiting) bool {
-		fields := 6 + w.Job.Fields()
-		if w.receipt != 0 {
-			fields++
+		hasMore := w.receipt != 0 || w.Data != ""
+		fields := 9
+		if hasMore {
+			fields += 2
 		}
 		b := pack.AppendUint(pack.AppendArray(e.Begin(), fields), id)
 		b = pack.AppendUint(pack.AppendInt(pack.AppendInt(b, w.claim), w.until), w.dropped)
 		b = pack.AppendUint(pack.AppendUint(b, uint64(w.whole)), uint64(len(w.history)))
-		b = w.Job.Append(b)
-		if w.receipt != 0 {
-			b = pack.AppendUint(b, uint64(w.receipt))
+		b = pack.AppendInt(pack.AppendString(pack.AppendString(b, w.Handler), w.Subject), w.At)
+		if hasMore {
+			b = pack.AppendBytes(pack.AppendUint(b, uint64(w.receipt)), []byte(w.Data))
 		}
 		e.End(b)
 		for _, piece := range w.history {
@@ -80,13 +82,14 @@ func Decode(d *pack.Decoder) (s *Jobs, err error) {
 
 func (s *Jobs) decodeJob(d *pack.Decoder) error {
 	in := d.Next()
-	more := in.Fields(6 + new(Job).Fields())
+	more := in.Fields(9)
 	id, w := in.Uint(), &waiting{claim: in.Int(), until: in.Int(), dropped: in.Uint()}
 	whole, pieces := in.Uint(), in.Uint()
-	w.Job = Job{string(in.String()), string(in.String()), in.Int()}
-	if more > 0 {
+	w.Job = Job{Handler: string(in.String()), Subject: string(in.String()), At: in.Int()}
+	if more >= 2 {
 		w.receipt = grid.Kind(in.Uint())
-		more--
+		w.Data = string(in.Bytes())
+		more -= 2
 	}
 	if err := in.End(more); err != nil {
 		return err

@@ -34,6 +34,7 @@ import (
 	"github.com/thronggrid/throng/grid/script/backend"
 	"github.com/thronggrid/throng/grid/script/cache"
 	"github.com/thronggrid/throng/grid/script/gamesql"
+	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/script/series"
 	"github.com/thronggrid/throng/grid/script/web"
 )
@@ -45,6 +46,8 @@ type Host struct {
 	Cache  *cache.Cache
 	Series *series.Set
 	Web    *web.Client
+	// JobRoom tells whether the job queue takes more work. It may be nil.
+	JobRoom *job.Room
 	// Version is the number of these modules. It may be nil, or 0 until they are published.
 	Version *atomic.Uint64
 	// Checksum identifies the files of these modules. It is empty if they are not deployed.
