@@ -114,6 +114,24 @@ func TestResumedJobWritesOnce(t *testing.T) {
 	equal(t, got, "1,1,1 in 2")
 }
 
+func TestRetriedJobHasTheSameSurroundings(t *testing.T) {
+	shards := slottest.New()
+	calls := shards.Client()
+	r, err := load(inInit(`init.registerCron("pay", "@daily", () => {
+		throw new Error([Date.now(), performance.now(), Math.random(), crypto.randomUUID()].join())
+	})`), script.Node{Calls: calls})
+	equal(t, err, nil)
+	version, err := module.Client{Calls: calls}.Publish(t.Context(), 0, nil, r.Plan())
+	equal(t, err, nil)
+	attempt := func(after time.Duration) string {
+		shards.Tick(time.Now().Add(after).UnixMicro())
+		_, err := job.Runner{Calls: calls, Clock: shards.Clock()}.RunNext(t.Context(), version, r.RunJob)
+		return err.Error()
+	}
+	first := attempt(0)
+	equal(t, attempt(time.Minute), first)
+}
+
 func TestConcurrentCallsHaveTheirOwnVM(t *testing.T) {
 	g := start(t, inInit(`let mine; logger.info("starting"); init.registerRpc("f", (c, l, nk, key) => {
 		mine = key; nk.storageWrite([{collection: "c", key, value: {}}]); return mine })`))

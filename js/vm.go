@@ -81,6 +81,10 @@ func (v *vm) Run(ctx context.Context, c *script.Call) (results []nk.Value, err e
 		v.logField = [2]string{"rpc_id", c.Key.Name}
 	}
 	v.Restart(ctx, c.Limits)
+	if step := v.Module().Job; step != nil {
+		v.seedRandom(step.Seed)
+		defer v.unseedRandom()
+	}
 	err = v.run(ctx, c.Limits, func() {
 		args := append(make([]goja.Value, 0, 5),
 			v.contextWith(v.interpreter.fields[c.Key], c.Origin()), v.logger, v.nk)

@@ -34,6 +34,8 @@ func (v *vm) defineWebGlobals() {
 		now := time.Now()
 		if step := v.Module().Step(); step != nil {
 			now = step.Now
+		} else if step := v.Module().Job; step != nil {
+			now = step.Now
 		}
 		return v.Runtime.ToValue(float64(now.UnixMicro()) / 1000)
 	})

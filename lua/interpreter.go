@@ -91,6 +91,10 @@ func (s vm) Run(ctx context.Context, c *script.Call) ([]nk.Value, error) {
 	if c.Key.Mode == nk.RPC {
 		results = 2
 	}
+	if step := s.module.Job; step != nil {
+		s.Freeze(step.Now, step.Seed)
+		defer s.Thaw()
+	}
 	all, err := s.State.Run(ctx, c.Limits, s.functions[c.Key], results, args...)
 	s.origin = script.Origin{}
 	c.Usage = s.Usage()

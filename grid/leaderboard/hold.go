@@ -12,7 +12,7 @@ import (
 
 // A period does not expire while one of its callbacks is outstanding, because the callback pays its
 // winners. The root adds a hold when it queues the job, and removes it when the job's receipt
-// arrives. A failed job sends none, so its hold stays until an operator releases it.
+// arrives. An unsettled job sends none, so its hold stays until an operator acts.
 //
 // The root copies each change to the other stripes, and every stripe to its shadow board. Holds
 // belong to the board rather than to its periods, so a replica with a gap has the same ones.

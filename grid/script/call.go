@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/script/callback"
+	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/script/limit"
 	"github.com/thronggrid/throng/grid/script/nk"
 )
@@ -91,7 +92,9 @@ func (c *invocation) run(ctx context.Context, vm VM, results int, args ...any) (
 	}
 	module.BeginCall(c.handler.function, player)
 	c.Usage = limit.Usage{}
+	module.Job = job.StepOf(ctx)
 	all, err := vm.Run(ctx, &c.Call)
+	module.Job = nil
 	took := time.Duration(e.nanos() - began)
 	c.Limits = limits
 	c.timedOut = err != nil && (module.TimedOut || took-c.Usage.Excused >= limits.Time)

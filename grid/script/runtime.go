@@ -75,6 +75,7 @@ type Node struct {
 	Gateways grid.Gateways
 	Stores   purchase.Stores // may be nil
 	Touches  *touch.Recorder // may be nil
+	JobRoom  *job.Room       // may be nil
 	// Starting is an optional callback that runs just before the modules' top-level code. From then
 	// on, Runtime.OpenMatch may be called.
 	Starting func()
@@ -124,6 +125,7 @@ func (r *Runtime) connect(n Node, logins signin.GameProviders) {
 	r.services.Logins, r.services.Gateways = n.Logins, n.Gateways
 	r.services.Stores = n.Stores
 	r.services.Touches = n.Touches
+	r.services.JobRoom = n.JobRoom
 	r.services.GameLogins = logins
 }
 

@@ -9,7 +9,6 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
-	"github.com/thronggrid/throng/grid/script/job"
 )
 
 var (
@@ -28,6 +27,7 @@ var commands = grid.Handlers[*Matches]{
 	kindDeleted:  grid.Action((*Matches).deleted),
 	kindSeat:     grid.Action((*Matches).applySeat),
 	kindPause:    grid.Action((*Matches).pause),
+	kindDiscard:  grid.Action((*Matches).discard),
 }
 
 var queries = grid.Handlers[*Matches]{
@@ -66,7 +66,7 @@ func (s *Matches) step(t *grid.Turn, x step) (r stepReply, err error) {
 	m.Deadline = now + cmp.Or(x.Time, TimeDefault).Microseconds()
 	if m.ended() {
 		m.Deadline = now + Kept.Microseconds()
-		job.Add(t, job.Job{Handler: JobEnded, Subject: m.ID.String(), At: t.Stamp / 1e6})
+		s.queueEnded(t, m)
 	}
 	for _, p := range m.Players {
 		if x.cause == Begun || x.cause == Left && p.User == x.user {

@@ -28,6 +28,7 @@ const (
 	kindSeat     grid.Kind = 0x2184 // adds a match to a user's list, or removes it
 	kindDismiss  grid.Kind = 0x2185 // removes an ended match from a user's list
 	kindPause    grid.Kind = 0x2186 // stops or restarts the clocks of a slot's matches
+	kindDiscard  grid.Kind = 0x2187 // deletes a match whose timeout keeps failing
 	kindRead     grid.Kind = 0x2191 // a query for the complete Match
 	kindSeats    grid.Kind = 0x2192 // a query for a user's match list
 	kindKeys     grid.Kind = 0x2193 // a query for walk.Keys
@@ -105,6 +106,8 @@ var Feature = grid.Feature{
 		{Kind: kindSeat, Name: "turn.seat", Write: true, Idempotent: true},
 		{Kind: kindPause, Name: "turn.pause", Write: true, Idempotent: true, Frees: true,
 			Since: PauseLevel},
+		{Kind: kindDiscard, Name: "turn.discard", Write: true, Idempotent: true, Frees: true,
+			Since: keepLevel},
 	},
 	Closed: []grid.StreamKind{grid.StreamMatch},
 	Owns:   func(key []byte) bool { return match.SortOfKey(key) == match.TurnBased },

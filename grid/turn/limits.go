@@ -32,8 +32,7 @@ const (
 	// unsent notifications. The delay doubles up to retryMax.
 	retryFirst = 5 * time.Second
 	retryMax   = time.Hour
-	// triesMax is how many jobs may fail to handle an overdue match before the match is deleted.
-	// Jobs fail if the game's rules are missing or broken. Reaching the limit takes about a month.
+	// triesMax is how many jobs may fail below keepLevel before an overdue match is deleted.
 	triesMax = 750
 	// dueAtOnce is the maximum number of matches that one Tick handles.
 	dueAtOnce = 256

@@ -113,7 +113,8 @@ func (s *Matches) Tick(t *grid.Turn) {
 	now := s.clock.at(t.Stamp)
 	for n := 0; n < dueAtOnce && s.Due() <= t.Stamp; n++ {
 		m := s.find(grid.ID([]byte(s.next[len(s.next)-idBytes:]))).clone()
-		if m.Deadline <= now && (m.ended() || m.late && m.tries >= triesMax) {
+		isGivenUp := t.FeatureLevel < keepLevel && m.late && m.tries >= triesMax
+		if m.Deadline <= now && (m.ended() || isGivenUp) {
 			s.remove(t, m)
 			continue
 		}

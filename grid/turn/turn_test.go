@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/grid/core/slot/slottest"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/friend"
 	"github.com/thronggrid/throng/grid/pack"
@@ -29,7 +30,7 @@ func (w *world) wantJobs() (run func() int) {
 	}
 	return func() (n int) {
 		for ; ; n++ {
-			j, _ := job.Runner{Calls: w.calls, Clock: clock.Real()}.RunNext(ctx, version,
+			j, _ := job.Runner{Calls: w.calls, Clock: w.shards.Clock()}.RunNext(ctx, version,
 				func(_ context.Context, j job.Job) error {
 					id, _ := grid.ParseID(j.Subject)
 					_, err := try(w, server, turn.Settle, &turn.Request{Match: id})
@@ -168,17 +169,36 @@ func TestDeletedAccount(t *testing.T) {
 	}
 }
 
-func TestMatchWithoutRulesGoes(t *testing.T) {
+func TestOverdueMatchStaysUntilItIsDiscarded(t *testing.T) {
 	w := newWorld(t)
 	id := w.create(1, users...)
-	hours := 0
-	for err := error(nil); err == nil && hours < 1000; hours++ {
+	slottest.Must(t, turn.Discard(t.Context(), w.calls, id)) // it is not overdue yet
+	for range 1000 {
 		w.pass(time.Hour + time.Second)
-		_, err = turn.Read(t.Context(), w.calls, id)
 	}
-	if days := hours / 24; days != 31 {
-		t.Fatalf("the match was kept for %d days", days)
-	}
+	_, err := turn.Read(t.Context(), w.calls, id)
+	slottest.Must(t, err)
+	slottest.Must(t, turn.Discard(t.Context(), w.calls, id))
+	_, err = turn.Read(t.Context(), w.calls, id)
+	slottest.Equal(t, fault.CodeOf(err), fault.NotFound)
+}
+
+func TestEndedOutlivesItsMatch(t *testing.T) {
+	w := newWorld(t)
+	version, err := module.Client{Calls: w.calls}.Publish(t.Context(), 0, nil,
+		&job.Plan{Handlers: []string{turn.JobEnded}})
+	slottest.Must(t, err)
+	id := w.create(1, users...)
+	_, _ = w.play(id, users[0], 1, "end")
+	w.pass(2 * turn.Kept)
+	var ended *turn.Match
+	_, err = job.Runner{Calls: w.calls, Clock: clock.Real()}.RunNext(t.Context(), version,
+		func(ctx context.Context, j job.Job) (err error) {
+			ended, err = turn.EndedMatch(ctx, w.calls, j)
+			return err
+		})
+	slottest.Must(t, err)
+	slottest.Equal(t, string(ended.State), "0: 1:end ")
 }
 
 func TestCreateIsRefused(t *testing.T) {

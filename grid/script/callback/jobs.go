@@ -60,7 +60,10 @@ func (s *Set) RunJob(ctx context.Context, j job.Job) error {
 		} else {
 			vm.Wait(read)
 		}
-		return due.arguments(vm), err
+		if err != nil {
+			return nil, fmt.Errorf("%w: %w", job.ErrInterrupted, err)
+		}
+		return due.arguments(vm), nil
 	})
 }
 
@@ -123,15 +126,13 @@ func (s *Set) runJob(
 	defer s.logAnomalies(ctx, j)
 	k := nk.Key{Mode: j.Handler, Name: name}
 	if !s.Registered[k] {
-		if n := job.ReplayOf(ctx).Before; n > 0 {
-			return fmt.Errorf("it has made %d writes, and its function is gone", n)
-		}
-		return nil // the job was created for an earlier version of the modules
+		return checkNotBegun(ctx)
 	}
 	started, timedOut := false, false
 	err := s.Runtime.Enter(ctx, k, func(vm nk.VM, run Run) error {
+		started = true
 		args, err := arguments(vm)
-		if started = err == nil; !started || args == nil {
+		if err != nil || args == nil {
 			return err
 		}
 		deadline := s.Host.Clock.Micros() + s.JobTime.Microseconds()
@@ -150,15 +151,22 @@ func (s *Set) runJob(
 	return err
 }
 
-// logAnomalies logs problems that an operator may have to correct, such as dropped jobs or a
-// resumed job that made different writes.
+// checkNotBegun returns the result of a job whose function a deploy has removed. That is no error,
+// unless the job has already written or failed, so that someone may be unpaid.
+func checkNotBegun(ctx context.Context) error {
+	if n := job.ReplayOf(ctx).Before; n > 0 {
+		return fmt.Errorf("it has made %d writes, and its function is gone", n)
+	}
+	if step := job.StepOf(ctx); step != nil && step.Failures > 0 {
+		return errors.New("it has failed before, and its function is gone")
+	}
+	return nil
+}
+
+// logAnomalies logs a resumed job that made different writes, which may need a correction.
 func (s *Set) logAnomalies(ctx context.Context, j job.Job) {
 	c := job.ReplayOf(ctx)
 	log := s.Host.Log.With("job", j.Handler, "of", j.Subject, "due", time.Unix(j.At, 0).UTC())
-	if c.Dropped > 0 {
-		s.Host.Log.Error("leaderboard reset jobs were dropped because the job queue is full",
-			"dropped", c.Dropped)
-	}
 	if c.Reloaded {
 		log.Warn("a job resumed with a different version of the modules",
 			"writes_before", c.Before)

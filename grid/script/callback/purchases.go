@@ -2,8 +2,10 @@ package callback
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/thronggrid/throng/grid/purchase"
+	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/script/nk"
 )
 
@@ -15,7 +17,9 @@ func (s *Set) PurchaseCallback(store purchase.Store, subscription bool) purchase
 		return nil
 	}
 	return func(ctx context.Context, n *purchase.Notification) error {
+		started := false
 		err := s.Runtime.Enter(ctx, k, func(vm nk.VM, run Run) error {
+			started = true
 			if vm == nil {
 				_, err := run(k, 0, n)
 				return err
@@ -24,6 +28,11 @@ func (s *Set) PurchaseCallback(store purchase.Store, subscription bool) purchase
 				n.Key().String(), n.PaymentKey().String())
 			return err
 		})
+		if !started {
+			return fmt.Errorf("%w: %w", job.ErrInterrupted, err)
+		}
+		s.logAnomalies(ctx, job.Job{Handler: k.Mode, Subject: n.Purchase.Transaction,
+			At: n.Purchase.Updated / 1e6})
 		if err != nil {
 			return s.Runtime.Fail(k.Mode, err)
 		}

@@ -28,6 +28,12 @@ func (s *Set) Decide(ctx context.Context, m *turn.Match, e turn.Event) (o turn.O
 		return o, fault.New(fault.FailedPrecondition,
 			"rules cannot change matches while they decide: do that in their function ended")
 	}
+	// The job for the match's end cannot be refused, so a full queue refuses the match.
+	if e.Cause == turn.Begun && s.Registered[nk.Key{Mode: nk.TurnEnded, Name: m.Game}] {
+		if err := s.Host.JobRoom.Load().Refusal(); err != nil {
+			return o, err
+		}
+	}
 	// When a job makes a move, only the move belongs in the job's history. Do not record the calls
 	// that the game's rule functions make while handling it.
 	ctx = context.WithValue(job.WithoutHistory(ctx), deciding{}, true)
@@ -125,28 +131,36 @@ func readOutcome(vm nk.VM, state, next, seconds nk.Value) (o turn.Outcome, err e
 	return o, nil
 }
 
-// settleMax is the time limit of a job that processes a turn-based match's pending events. If the
-// job fails, the match's slot creates a new job.
+// settleMax is the time limit of a job that processes a turn-based match's pending events.
 const settleMax = 30 * time.Second
 
 // settle processes a turn-based match's pending events. It is idempotent, so its calls need not be
 // recorded in the job's history.
 func (s *Set) settle(ctx context.Context, subject string) error {
 	id, err := grid.ParseID(subject)
-	if err == nil {
-		ctx, cancel := context.WithTimeout(job.WithoutHistory(ctx), settleMax)
-		defer cancel()
-		_, err = backend.Do(ctx, s.backend(), turn.Settle, &turn.Request{Match: id})
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(job.WithoutHistory(ctx), settleMax)
+	defer cancel()
+	_, err = backend.Do(ctx, s.backend(), turn.Settle, &turn.Request{Match: id})
+	if fault.CodeOf(err) == fault.Unavailable && !fault.Of(err).Thrown {
+		// An outage needs no operator, because the match's slot queues another job.
+		s.Host.Log.Warn("a turn-based match's timeout or notification is delayed",
+			"match", subject, "error", err)
+		return nil
 	}
 	return err
 }
 
 // ended calls the script's "ended" callback for a finished turn-based match.
 func (s *Set) ended(ctx context.Context, j job.Job) error {
-	id, _ := grid.ParseID(j.Subject) // an invalid subject gives the zero ID, which no match has
-	m, err := turn.Read(ctx, s.Host.Calls, id)
+	m, err := turn.EndedMatch(ctx, s.Host.Calls, j)
 	if err != nil {
 		return fmt.Errorf("read the match: %w", err)
+	}
+	if !s.Registered[nk.Key{Mode: nk.TurnView, Name: m.Game}] {
+		return turn.ErrNoGame(m.Game) // the missing game may have had prizes
 	}
 	return s.runJob(ctx, j, m.Game, func(vm nk.VM) ([]any, error) {
 		fields, err := nk.TurnMatch(vm, m)

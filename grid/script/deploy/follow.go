@@ -2,18 +2,11 @@ package deploy
 
 import (
 	"context"
-	"errors"
 	"slices"
-	"sync/atomic"
 	"time"
 
-	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/script/module"
 )
-
-// JobsMax is how many jobs a node runs at a time. It is high, so that jobs waiting for a slow HTTP
-// host do not hold up the rest.
-const JobsMax = 64
 
 const (
 	pollEvery       = time.Second
@@ -84,7 +77,7 @@ func (n *Node) look(ctx context.Context) (reloads bool) {
 		n.try(ctx, s.Staged)
 	} else {
 		n.planJobs(ctx)
-		n.startJobs(ctx)
+		n.startWorker(ctx, &n.jobs.forAll)
 	}
 	n.report(ctx, &s)
 	return s.Staged != 0
@@ -147,68 +140,4 @@ func (n *Node) archive(ctx context.Context, version uint64) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, transferMax)
 	defer cancel()
 	return n.modules.Archive(ctx, version)
-}
-
-// jobs holds a node's job workers and counters.
-type jobs struct {
-	running      chan struct{} // semaphore that limits the worker goroutines
-	stopping     atomic.Bool   // no more jobs are claimed
-	done, failed atomic.Uint64
-	dropped      atomic.Uint64 // board reset jobs dropped from a full queue
-	table        jobTable
-	runs         runs
-}
-
-// startJobs starts one more job worker, unless JobsMax are already running. The worker runs jobs
-// until none is left.
-func (n *Node) startJobs(ctx context.Context) {
-	if n.current.Load() == nil {
-		return
-	}
-	select {
-	case n.jobs.running <- struct{}{}:
-		n.done.Go(func() {
-			defer func() { <-n.jobs.running }()
-			for !n.jobs.stopping.Load() && n.runJob(ctx) {
-			}
-		})
-	default:
-	}
-}
-
-// runJob runs the next job, and reports whether to look for another.
-func (n *Node) runJob(ctx context.Context) bool {
-	ctx, r := n.beginRun(ctx)
-	defer n.jobs.runs.endRun(r)
-	v := r.version
-	runner := job.Runner{Calls: n.calls, Clock: n.options.Clock}
-	var dropped uint64
-	finish := func(error) {}
-	j, err := runner.RunNext(ctx, v.number, func(ctx context.Context, j job.Job) error {
-		n.jobs.runs.setJob(r, j)
-		dropped, finish = job.ReplayOf(ctx).Dropped, n.trackJob(j)
-		if err := n.checkHandler(ctx, v, j); err != nil {
-			return err
-		}
-		return v.runtime.RunJob(ctx, j)
-	})
-	finish(err)
-	switch {
-	case j == nil:
-		return false
-	case errors.Is(err, job.ErrInterrupted):
-		n.log.Info("a job was interrupted and will be resumed",
-			"job", j.Handler, "of", j.Subject, "why", err)
-		return false
-	case err != nil:
-		n.jobs.failed.Add(1)
-		n.log.Error("a job has failed and will not be retried", "job", j.Handler, "of", j.Subject,
-			"due", time.Unix(j.At, 0).UTC(), "error", err)
-	default:
-		n.jobs.done.Add(1)
-	}
-	// Count the jobs dropped from a full queue only once this job has ended. An interrupted job is
-	// run again, and would count them twice.
-	n.jobs.dropped.Add(dropped)
-	return true
 }

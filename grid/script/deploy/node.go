@@ -23,6 +23,7 @@ import (
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/callback"
 	"github.com/thronggrid/throng/grid/script/function"
+	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/script/module"
 	"github.com/thronggrid/throng/grid/script/source"
 	"github.com/thronggrid/throng/grid/turn"
@@ -105,7 +106,8 @@ type directory struct {
 // New returns a Node without modules. Call Start before any other method.
 func New(o Options) *Node {
 	return &Node{options: o, log: o.Scripts.Log, engine: script.NewEngine(o.Scripts),
-		wake: make(chan struct{}, 1), jobs: jobs{running: make(chan struct{}, JobsMax)},
+		wake:   make(chan struct{}, 1),
+		jobs:   jobs{forTasks: pool{onlyTasks: true}, room: job.NewRoom()},
 		held:   held{matches: map[*script.Runtime]int{}, released: map[string]int64{}},
 		loader: loader{make(chan struct{}, 1), map[authoritative.Code]int64{}}}
 }
@@ -242,7 +244,7 @@ func await(ctx context.Context, f func()) {
 
 // AwaitJobs waits until this node runs no job and no notification to everyone, or ctx ends.
 func (n *Node) AwaitJobs(ctx context.Context) {
-	for (len(n.jobs.running) > 0 || n.engine.Sending()) && ctx.Err() == nil {
+	for (!n.jobs.isIdle() || n.engine.Sending()) && ctx.Err() == nil {
 		_ = clock.Sleep(ctx, n.options.Clock, reloadPollEvery)
 	}
 }
@@ -276,10 +278,8 @@ func (n *Node) Metrics(r *metrics.Registry) {
 	r.Gauge("throng_lua_version", "Version of the running modules; 0 if none are deployed.",
 		version)
 	r.Counter("throng_lua_jobs_done_total", "Jobs completed on this node.", n.jobs.done.Load())
-	r.Counter("throng_lua_jobs_failed_total", "Jobs that raised an error or exceeded a limit. "+
-		"They are not retried.", n.jobs.failed.Load())
-	r.Counter("throng_lua_jobs_dropped_total", "Board reset jobs dropped because the queue was "+
-		"full. They are counted by the node that finishes the next job.", n.jobs.dropped.Load())
+	r.Counter("throng_lua_jobs_failed_total",
+		"Attempts at jobs that raised an error or exceeded a limit.", n.jobs.failed.Load())
 }
 
 // Matchmaker returns the matchmaker hooks of the current modules.

@@ -34,6 +34,7 @@ type starter struct {
 func (n *Node) Start(ctx context.Context, calls *call.Client, services script.Node) error {
 	n.calls = calls
 	n.services = services
+	n.services.JobRoom = n.jobs.room
 	n.modules = module.Client{Calls: calls}
 	s := starter{Node: n}
 	own, err := n.read()
@@ -56,6 +57,8 @@ func (n *Node) Start(ctx context.Context, calls *call.Client, services script.No
 	}
 	ctx, n.stop = context.WithCancel(context.WithoutCancel(ctx))
 	n.done.Go(func() { n.follow(ctx) })
+	n.done.Go(func() { n.watchLoad(ctx) })
+	n.done.Go(func() { n.watchTasks(ctx) })
 	return nil
 }
 

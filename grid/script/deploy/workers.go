@@ -32,7 +32,7 @@ type run struct {
 // runs tracks a node's job workers, so that a rollback can stop them.
 type runs struct {
 	mu      sync.Mutex
-	active  []*run // at most JobsMax
+	active  []*run // one for each worker
 	stopped []*run // not yet reported; at most JobsMax
 }
 

@@ -38,6 +38,8 @@ type World struct {
 	version    uint64                         // the modules' version
 	failure    atomic.Pointer[script.Failure] // the latest error raised in a module
 
+	retries []int64 // when the jobs that have failed run again
+
 	cases    []testCase
 	inCase   bool                     // the file's top-level code has finished
 	sessions map[grid.ID]grid.Address // the latest session of each player
@@ -138,18 +140,35 @@ func (w *World) pass(ctx context.Context, micros int64) error {
 		if err := w.runJobs(ctx); err != nil || w.clock.Micros() >= end {
 			return err
 		}
-		w.set(min(end, max(w.shards.Due(), w.clock.Micros()+1)))
+		now := w.clock.Micros()
+		w.retries = slices.DeleteFunc(w.retries, func(at int64) bool { return at <= now })
+		next := max(w.shards.Due(), now+1)
+		for _, at := range w.retries {
+			next = min(next, at)
+		}
+		w.set(min(end, next))
 	}
 }
 
+// runJobs returns the error of a job's first attempt. A test that catches it can then let time pass
+// for the retries, without catching each one.
 func (w *World) runJobs(ctx context.Context) error {
 	for {
 		runner := job.Runner{Calls: scriptCalls{w.calls, w}, Clock: &w.clock}
-		j, err := runner.RunNext(ctx, w.version, w.Runtime.RunJob)
+		attempt := 0
+		j, err := runner.RunNext(ctx, w.version, func(ctx context.Context, j job.Job) error {
+			attempt = job.StepOf(ctx).Failures + 1
+			return w.Runtime.RunJob(ctx, j)
+		})
+		if err != nil && attempt > 0 && attempt < job.AttemptsMax {
+			// The slot's time is a little ahead of the clock, by a microsecond for each command.
+			pause := job.PauseAfter(attempt) + time.Second
+			w.retries = append(w.retries, w.clock.Micros()+pause.Microseconds())
+		}
 		switch {
 		case j == nil:
 			return err
-		case err != nil:
+		case err != nil && attempt <= 1:
 			f := script.Explain(err)
 			f.Text += fmt.Sprintf(" (in the job %s of %s)", j.Handler, j.Subject)
 			w.failure.Store(f)

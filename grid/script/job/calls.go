@@ -126,7 +126,7 @@ func (j *history) read(
 	}
 	isRetry := false
 	reply, err := j.await(ctx, stalledAfter, func(ctx context.Context) ([]byte, error) {
-		if isRetry && j.journal != nil {
+		if isRetry {
 			j.saveAnswer(ctx)
 		}
 		isRetry = true
@@ -171,9 +171,6 @@ type Replay struct {
 	Late     int  // writes first treated as a repeat, then found to be new and sent late
 	Refused  int  // writes sent late and rejected, after the script had seen them succeed
 	Waited   bool // a call had to be retried during this run of the job
-	// Dropped counts other jobs that were dropped because the queue was full. Each dropped job is
-	// counted in only one job's Replay.
-	Dropped uint64
 }
 
 // ReplayOf reports how the job running in ctx has differed from its earlier runs so far.

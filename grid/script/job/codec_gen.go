@@ -3,6 +3,8 @@
 package job
 
 import (
+	"math"
+
 	"github.com/thronggrid/throng/grid/pack"
 )
 
@@ -155,8 +157,21 @@ func (Plan) Codec() pack.Codec[Plan] {
 
 // appendClaimCommand appends r to b as a msgpack array.
 func appendClaimCommand(b []byte, r claimCommand) []byte {
-	b = pack.AppendArray(b, 1)
+	n := 1
+	if len(r.seed) > 0 {
+		n = 2
+	}
+	if r.onlyTasks {
+		n = 3
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, r.version)
+	if n > 1 {
+		b = pack.AppendBytes(b, []byte(r.seed))
+	}
+	if n > 2 {
+		b = pack.AppendBool(b, r.onlyTasks)
+	}
 	return b
 }
 
@@ -164,6 +179,14 @@ func appendClaimCommand(b []byte, r claimCommand) []byte {
 func decodeClaimCommand(in *pack.Cursor) (r claimCommand, err error) {
 	more := in.Fields(1)
 	r.version = in.Uint()
+	if more >= 1 {
+		more -= 1
+		r.seed = string(in.Bytes())
+		if more >= 1 {
+			more -= 1
+			r.onlyTasks = in.Bool()
+		}
+	}
 	err = in.End(more)
 	return r, err
 }
@@ -188,6 +211,12 @@ func appendClaimReply(b []byte, r claimReply) []byte {
 	if len(r.data) > 0 {
 		n = 8
 	}
+	if len(r.seed) > 0 {
+		n = 10
+	}
+	if r.failures != 0 {
+		n = 11
+	}
 	b = pack.AppendArray(b, n)
 	if n > 0 {
 		b = pack.AppendUint(b, r.id)
@@ -200,6 +229,13 @@ func appendClaimReply(b []byte, r claimReply) []byte {
 	}
 	if n > 7 {
 		b = pack.AppendBytes(b, []byte(r.data))
+	}
+	if n > 8 {
+		b = pack.AppendBytes(b, []byte(r.seed))
+		b = pack.AppendInt(b, r.started)
+	}
+	if n > 10 {
+		b = pack.AppendUint(b, uint64(r.failures))
 	}
 	return b
 }
@@ -219,6 +255,15 @@ func decodeClaimReply(in *pack.Cursor) (r claimReply, err error) {
 		if more >= 1 {
 			more -= 1
 			r.data = string(in.Bytes())
+			if more >= 2 {
+				more -= 2
+				r.seed = string(in.Bytes())
+				r.started = in.Int()
+				if more >= 1 {
+					more -= 1
+					r.failures = int(min(in.Uint(), uint64(math.MaxInt32)))
+				}
+			}
 		}
 	}
 	err = in.End(more)
@@ -242,11 +287,29 @@ func appendEndCommand(b []byte, r endCommand) []byte {
 	if r.failed {
 		n = 3
 	}
+	if len(r.failure) > 0 {
+		n = 4
+	}
+	if r.cut != 0 {
+		n = 5
+	}
+	if len(r.tail) > 0 {
+		n = 6
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, r.leaseID.id)
 	b = pack.AppendInt(b, r.leaseID.stamp)
 	if n > 2 {
 		b = pack.AppendBool(b, r.failed)
+	}
+	if n > 3 {
+		b = pack.AppendString(b, r.failure)
+	}
+	if n > 4 {
+		b = pack.AppendUint(b, r.cut)
+	}
+	if n > 5 {
+		b = pack.AppendBytes(b, r.tail)
 	}
 	return b
 }
@@ -259,6 +322,18 @@ func decodeEndCommand(in *pack.Cursor) (r endCommand, err error) {
 	if more >= 1 {
 		more -= 1
 		r.failed = in.Bool()
+		if more >= 1 {
+			more -= 1
+			r.failure = string(in.String())
+			if more >= 1 {
+				more -= 1
+				r.cut = in.Uint()
+				if more >= 1 {
+					more -= 1
+					r.tail = in.Bytes()
+				}
+			}
+		}
 	}
 	err = in.End(more)
 	return r, err
@@ -311,9 +386,16 @@ func (noteCommand) Codec() pack.Codec[noteCommand] {
 
 // appendDueQuery appends r to b as a msgpack array.
 func appendDueQuery(b []byte, r dueQuery) []byte {
-	b = pack.AppendArray(b, 2)
+	n := 2
+	if r.onlyTasks {
+		n = 3
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, r.version)
 	b = pack.AppendInt(b, r.now)
+	if n > 2 {
+		b = pack.AppendBool(b, r.onlyTasks)
+	}
 	return b
 }
 
@@ -322,6 +404,10 @@ func decodeDueQuery(in *pack.Cursor) (r dueQuery, err error) {
 	more := in.Fields(2)
 	r.version = in.Uint()
 	r.now = in.Int()
+	if more >= 1 {
+		more -= 1
+		r.onlyTasks = in.Bool()
+	}
 	err = in.End(more)
 	return r, err
 }
@@ -393,19 +479,21 @@ func (pieceReply) Codec() pack.Codec[pieceReply] {
 
 // appendAddWithReceiptCommand appends r to b as a msgpack array.
 func appendAddWithReceiptCommand(b []byte, r addWithReceiptCommand) []byte {
-	b = pack.AppendArray(b, 2)
+	b = pack.AppendArray(b, 4)
+	b = pack.AppendString(b, r.handler)
+	b = pack.AppendString(b, r.subject)
+	b = pack.AppendInt(b, r.at)
 	b = pack.AppendUint(b, r.receipt)
-	b = appendJob(b, r.job)
 	return b
 }
 
 // decodeAddWithReceiptCommand decodes one addWithReceiptCommand, skipping any fields that a later version added.
 func decodeAddWithReceiptCommand(in *pack.Cursor) (r addWithReceiptCommand, err error) {
-	more := in.Fields(2)
+	more := in.Fields(4)
+	r.handler = string(in.String())
+	r.subject = string(in.String())
+	r.at = in.Int()
 	r.receipt = in.Uint()
-	if r.job, err = decodeJob(in); err != nil {
-		return r, err
-	}
 	err = in.End(more)
 	return r, err
 }
@@ -417,6 +505,200 @@ func (addWithReceiptCommand) Codec() pack.Codec[addWithReceiptCommand] {
 		Parse: func(b []byte) (r addWithReceiptCommand, err error) {
 			in := pack.NewCursor(b)
 			return decodeAddWithReceiptCommand(&in)
+		},
+	}
+}
+
+// appendLoad appends r to b as a msgpack array.
+func appendLoad(b []byte, r Load) []byte {
+	b = pack.AppendArray(b, 4)
+	b = pack.AppendInt(b, int64(r.Jobs))
+	b = pack.AppendInt(b, int64(r.Unsettled))
+	b = pack.AppendInt(b, r.Bytes)
+	b = pack.AppendArray(b, len(r.Paused))
+	for i := range r.Paused {
+		b = pack.AppendString(b, r.Paused[i])
+	}
+	return b
+}
+
+// decodeLoad decodes one Load, skipping any fields that a later version added.
+func decodeLoad(in *pack.Cursor) (r Load, err error) {
+	more := in.Fields(4)
+	r.Jobs = int(in.Int())
+	r.Unsettled = int(in.Int())
+	r.Bytes = in.Int()
+	count := in.Array()
+	var list []string
+	for range count {
+		var e string
+		e = string(in.String())
+		list = append(list, e)
+	}
+	r.Paused = list
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Load) Codec() pack.Codec[Load] {
+	return pack.Codec[Load]{
+		Append: appendLoad,
+		Parse: func(b []byte) (r Load, err error) {
+			in := pack.NewCursor(b)
+			return decodeLoad(&in)
+		},
+	}
+}
+
+// appendLoadQuery appends r to b as a msgpack array.
+func appendLoadQuery(b []byte, r loadQuery) []byte {
+	b = pack.AppendArray(b, 0)
+	return b
+}
+
+// decodeLoadQuery decodes one loadQuery, skipping any fields that a later version added.
+func decodeLoadQuery(in *pack.Cursor) (r loadQuery, err error) {
+	more := in.Fields(0)
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (loadQuery) Codec() pack.Codec[loadQuery] {
+	return pack.Codec[loadQuery]{
+		Append: appendLoadQuery,
+		Parse: func(b []byte) (r loadQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeLoadQuery(&in)
+		},
+	}
+}
+
+// appendQueued appends r to b as a msgpack array.
+func appendQueued(b []byte, r Queued) []byte {
+	b = pack.AppendArray(b, 4)
+	b = pack.AppendUint(b, r.ID)
+	b = appendJob(b, r.Job)
+	b = pack.AppendBool(b, r.IsUnsettled)
+	b = pack.AppendString(b, r.Failure)
+	return b
+}
+
+// decodeQueued decodes one Queued, skipping any fields that a later version added.
+func decodeQueued(in *pack.Cursor) (r Queued, err error) {
+	more := in.Fields(4)
+	r.ID = in.Uint()
+	if r.Job, err = decodeJob(in); err != nil {
+		return r, err
+	}
+	r.IsUnsettled = in.Bool()
+	r.Failure = string(in.String())
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Queued) Codec() pack.Codec[Queued] {
+	return pack.Codec[Queued]{
+		Append: appendQueued,
+		Parse: func(b []byte) (r Queued, err error) {
+			in := pack.NewCursor(b)
+			return decodeQueued(&in)
+		},
+	}
+}
+
+// appendJobID appends r to b as a msgpack array.
+func appendJobID(b []byte, r jobID) []byte {
+	b = pack.AppendArray(b, 1)
+	b = pack.AppendUint(b, r.id)
+	return b
+}
+
+// decodeJobID decodes one jobID, skipping any fields that a later version added.
+func decodeJobID(in *pack.Cursor) (r jobID, err error) {
+	more := in.Fields(1)
+	r.id = in.Uint()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (jobID) Codec() pack.Codec[jobID] {
+	return pack.Codec[jobID]{
+		Append: appendJobID,
+		Parse: func(b []byte) (r jobID, err error) {
+			in := pack.NewCursor(b)
+			return decodeJobID(&in)
+		},
+	}
+}
+
+// appendListQuery appends r to b as a msgpack array.
+func appendListQuery(b []byte, r listQuery) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendUint(b, r.after)
+	b = pack.AppendUint(b, r.limit)
+	return b
+}
+
+// decodeListQuery decodes one listQuery, skipping any fields that a later version added.
+func decodeListQuery(in *pack.Cursor) (r listQuery, err error) {
+	more := in.Fields(2)
+	r.after = in.Uint()
+	r.limit = in.Uint()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (listQuery) Codec() pack.Codec[listQuery] {
+	return pack.Codec[listQuery]{
+		Append: appendListQuery,
+		Parse: func(b []byte) (r listQuery, err error) {
+			in := pack.NewCursor(b)
+			return decodeListQuery(&in)
+		},
+	}
+}
+
+// appendPage appends r to b as a msgpack array.
+func appendPage(b []byte, r Page) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendArray(b, len(r.Jobs))
+	for i := range r.Jobs {
+		b = appendQueued(b, r.Jobs[i])
+	}
+	b = pack.AppendBool(b, r.HasMore)
+	return b
+}
+
+// decodePage decodes one Page, skipping any fields that a later version added.
+func decodePage(in *pack.Cursor) (r Page, err error) {
+	more := in.Fields(2)
+	count := in.Array()
+	var list []Queued
+	for range count {
+		var e Queued
+		if e, err = decodeQueued(in); err != nil {
+			return r, err
+		}
+		list = append(list, e)
+	}
+	r.Jobs = list
+	r.HasMore = in.Bool()
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (Page) Codec() pack.Codec[Page] {
+	return pack.Codec[Page]{
+		Append: appendPage,
+		Parse: func(b []byte) (r Page, err error) {
+			in := pack.NewCursor(b)
+			return decodePage(&in)
 		},
 	}
 }

@@ -1,36 +1,44 @@
-// Package job runs work once per cluster, on any node: leaderboard reset callbacks and scheduled
-// functions. Each of a job's writes is applied exactly once even if nodes crash, provided that the
-// writes depend only on reads made through WithHistory, and the function does not change.
-// docs/howto/jobs.md describes what happens otherwise.
+// Package job runs the code that the server calls by itself. Each such call is a step: its writes
+// apply once even if nodes crash, it has a fixed time and random seed, and a failure is retried.
+// After AttemptsMax failures the step is unsettled, and waits for an operator.
 //
-//	Plan        lists the wanted jobs; package module sends it with the modules
-//	Add         enqueues a job from a slot's Apply, through the outbox; AddWithReceipt
-//	            also reports its success to the sender
-//	Runner      claims jobs on a node and runs a function for each
-//	Journal     gives the same guarantee to a function whose owner stores the history
-//	WithHistory records a job's calls, and replays them when the job runs again
-//	ReplayOf    reports how a run differed from earlier runs
+//	Runner.Run      runs one attempt of a step, whose owner stores its Journal
+//	WithHistory     records a step's calls, and replays them when the step runs again
+//	ReplayOf        reports how a run differed from earlier runs
+//
+// Matches and purchases own their steps. All others are jobs, which this package's queue owns:
+//
+//	Plan            lists the wanted jobs; package module sends it with the modules
+//	Add             enqueues a job from a slot's Apply, through the outbox; AddWithReceipt
+//	                also reports its end to the sender
+//	Runner.RunNext  leases a job, and runs it as a step
+//	ListUnsettled   lists the jobs for an operator's Retry or Discard
+//	Room            tells a job's source whether the queue is at a limit
 //
 // # Exactly-once execution
 //
-// One slot stores all jobs. A runner claims a job with a lease, which it renews. Before each write,
-// it appends the preceding reads and the write itself to the job's history. It then sends the write
-// with a request ID derived from the job and the write's position. If the lease expires, another
-// runner restarts the function. Reads return their recorded replies, so the function takes the same
-// path. Writes with a recorded reply are skipped, and the last write is resent with its original
-// content and ID. docs/internals/decisions/0020-jobs.md lists the rejected alternatives.
+// Before each write, a step appends the preceding reads and the write itself to its history. It
+// then sends the write with a request ID derived from the step and the write's position. After a
+// crash or a failure, the function starts again. Reads return their recorded replies, so it takes
+// the same path. Writes with a recorded reply are skipped, and the last write is resent with its
+// original content and ID. This holds if the writes depend only on reads made through WithHistory,
+// and the function does not change. docs/howto/jobs.md describes what happens otherwise, and
+// docs/internals/decisions/0020-jobs.md lists the rejected alternatives.
 //
 // # Invariants
 //
-//	I1  Only the runner with the latest claim can append to a history or end a job.
+//	I1  Only the runner with the latest claim can append to a job's history or end its attempt.
 //	I2  A write is sent only after it and all preceding reads are in the history.
-//	I3  A schedule has at most one job at a time. Due times that pass meanwhile are skipped.
+//	I3  A schedule gets no new job until its latest one has succeeded or is unsettled. Due times
+//	    that pass meanwhile are skipped.
+//	I4  A job leaves the queue only if it succeeds or an operator discards it. The exception is
+//	    TurnDue, which its match adds again.
 //
 // # Ownership and failure
 //
-// A Jobs value belongs to the goroutine that applies its slot's entries. Jobs in it are replaced,
-// never modified. A function that returns an error is not retried. A function whose calls get no
-// reply is stopped and runs again.
+// One slot stores all jobs. A Jobs value belongs to the goroutine that applies that slot's entries.
+// Jobs in it are replaced, never modified. If a runner's lease expires, another runner takes the
+// job, and that does not count as a failure. Below feature level 8, a job that fails is dropped.
 //
 // # Limits
 //

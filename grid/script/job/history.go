@@ -25,10 +25,10 @@ const (
 	// followed by two unused elements, false and empty bytes.
 	entryBegin
 	// entryRetired takes the place of a refused write that may be made again, so that its number is
-	// not used twice. Only a Journal has it. Its other elements are unused.
+	// not used twice. Its other elements are unused.
 	entryRetired
-	// entryEffect follows a call outside the cluster that has succeeded. Only a Journal has it. Its
-	// other elements are unused.
+	// entryEffect follows a call outside the cluster that has succeeded. Its other elements are
+	// unused.
 	entryEffect
 )
 
@@ -41,8 +41,8 @@ type history struct {
 	// persist appends entries to the stored history. It fails with FAILED_PRECONDITION if another
 	// runner has taken over.
 	persist func(ctx context.Context, entries []byte) error
-	journal *Journal        // nil for a job of the queue
-	running context.Context // of a journal's run
+	journal *Journal
+	running context.Context
 
 	mu      sync.Mutex
 	reads   map[uint64][]answer // recorded replies not yet replayed, by request hash
@@ -157,7 +157,7 @@ func readAnswer(in *pack.Cursor) answer {
 // queue's slot before the job's next write.
 func (j *history) noteAnswer(what, key uint64, reply []byte, err error) {
 	// An interruption cancels the calls that follow it, and the next run must not see their errors.
-	isInterrupted := j.running != nil && j.running.Err() != nil
+	isInterrupted := j.running.Err() != nil
 	isFinalError := err != nil && !isTransient(err) && !isInterrupted
 	if err == nil || isFinalError {
 		j.buffer(what, key, reply, err)

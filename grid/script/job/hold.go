@@ -21,10 +21,12 @@ func (s *Jobs) hold(_ *grid.Turn, c holdCommand) error {
 	return nil
 }
 
-// isHeld reports whether a job must wait for the game to open. A job that has started may resume,
-// so that a payout does not stay half done.
-func (s *Jobs) isHeld(w *waiting, now int64) bool {
-	if s.heldFrom == 0 || now < s.heldFrom || w.claim != 0 {
+func (s *Jobs) holdsRewards(now int64) bool { return s.heldFrom != 0 && now >= s.heldFrom }
+
+// isHoldable reports whether a job waits while the game is closed. A job that has started may
+// finish, so that a closure does not leave half of the winners paid.
+func (w *waiting) isHoldable() bool {
+	if w.claim != 0 || w.failures > 0 {
 		return false
 	}
 	return w.Handler == BoardReset || w.Handler == TournamentEnd || w.Handler == TournamentReset

@@ -16,7 +16,7 @@ func TestRewardsWaitForTheOpening(t *testing.T) {
 		s = gridtest.Recode(t, Decode, s.Clone())
 		var ran []string
 		for {
-			c, _ := s.claim(now, claimCommand{1})
+			c, _ := s.claim(now, claimCommand{version: 1})
 			if c.id == 0 {
 				break
 			}

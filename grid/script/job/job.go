@@ -15,12 +15,17 @@ const (
 	kindAdd   grid.Kind = 0x1382 // adds a Job to the queue
 	kindClaim grid.Kind = 0x1383 // leases the oldest available job to a runner
 	kindNote  grid.Kind = 0x1384 // renews a job's lease and optionally appends to its history
-	kindEnd   grid.Kind = 0x1385 // removes a finished job
+	kindEnd   grid.Kind = 0x1385 // ends an attempt at a job
 	kindHold  grid.Kind = 0x1388 // holds or releases the reward callbacks
 	kindDue   grid.Kind = 0x1391 // queries whether a job is available to run
 	kindPiece grid.Kind = 0x1392 // reads one chunk of a job's history
 
-	kindAddWithReceipt grid.Kind = 0x1389 // adds a Job whose success is reported to its sender
+	kindAddWithReceipt grid.Kind = 0x1389 // adds a Job whose end is reported to its sender
+	kindRetry          grid.Kind = 0x138A // gives an unsettled job another attempt
+	kindDiscard        grid.Kind = 0x138B // removes an unsettled job
+	kindLoad           grid.Kind = 0x1393 // queries the queue's Load
+	kindList           grid.Kind = 0x1394 // reads a page of the unsettled jobs
+	kindFind           grid.Kind = 0x1395 // reads one job
 )
 
 // lacks is the prefix of the error for an unknown command.
@@ -42,6 +47,8 @@ var Feature = grid.Feature{
 			Since: holdLevel},
 		{Kind: kindAddWithReceipt, Name: "job.add_with_receipt", Write: true, Idempotent: true,
 			Since: receiptLevel},
+		{Kind: kindRetry, Name: "job.retry", Write: true, Frees: true, Since: stepLevel},
+		{Kind: kindDiscard, Name: "job.discard", Write: true, Frees: true, Since: stepLevel},
 	},
 	State:  grid.StateOf(New, Decode),
 	Things: [2]string{"jobs", "schedules"},
@@ -58,9 +65,9 @@ const (
 	TournamentEnd   = "tournament_end"
 	TournamentReset = "tournament_reset"
 	Scheduled       = "cron" // Job.Subject is the schedule's name
-	// TurnDue processes pending events of the turn-based match that Job.Subject names. The job is
-	// dropped if a duplicate is queued or the queue is long. This is safe, because the match's
-	// slot keeps adding the job while events are pending.
+	// TurnDue processes pending events of the turn-based match that Job.Subject names. The match's
+	// slot keeps adding the job while events are pending. It is therefore ignored if the queue is
+	// long or has a duplicate, and gives an unsettled duplicate another attempt.
 	TurnDue = "turn_due"
 	// MatchTask runs a task that a match has asked for. Job.Subject is "<module>/<task>/<match id>"
 	// and Job.Data is the task's argument. It is queued whatever the Plan lists. It needs feature
@@ -75,11 +82,12 @@ type Job struct {
 	Handler string // the type of job
 	Subject string // the leaderboard, schedule or match that the job is for
 	At      int64  // the due time in Unix seconds
-	Data    string `codec:"omitempty,bytes"` // the function's argument, of up to DataBytesMax
+	Data    string `codec:"omitempty,bytes"` // the function's argument; its source limits the size
 }
 
-// Add enqueues a job from any slot's Apply. The job is dropped unless the active Plan lists the
-// job's type (j.Handler), or it is a MatchTask.
+// Add enqueues a job from any slot's Apply. The job is ignored if the active Plan does not list its
+// type (j.Handler), except for MatchTask and TurnDue. It is never refused, so its source must ask
+// a Room before it accepts the work that leads to the job.
 func Add(t *grid.Turn, j Job) {
 	if t.FeatureLevel >= 2 {
 		t.Outbox.Send(home(), kindAdd, appendJob(nil, j))

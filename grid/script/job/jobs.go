@@ -20,9 +20,8 @@ type Jobs struct {
 	timers  []timer // one per schedule in the plan; copied on write
 	last    uint64  // the highest job ID assigned so far
 	byID    btree.Map[uint64, *waiting]
-	turns   btree.Set[string] // the matches that have a TurnDue job that has not started
-	bytes   int64
-	dropped uint64 // jobs dropped from a full queue and not yet reported to a runner
+	index   index
+	dropped uint64 // jobs dropped from a full queue below stepLevel; only snapshots need it
 
 	heldFrom int64 // from this logical time on, reward callbacks wait; 0 if they do not
 }
@@ -33,21 +32,36 @@ type timer struct {
 	job uint64 // the ID of the schedule's latest job
 }
 
-// waiting is a queued or running job.
+// waiting is a job in any state.
 type waiting struct {
 	Job
-	claim   int64    // logical time at which a runner last took the job, or 0
-	until   int64    // logical time at which the runner's lease expires
-	history []string // the job's recorded calls, in append-only chunks that clones may share
+	claim int64 // logical time at which a runner took the job for this attempt, or 0
+	// until is the logical time at which the runner's lease, or the pause after a failure, ends.
+	until   int64
+	history []string // the job's recorded calls, in chunks that clones may share
 	whole   int      // number of history chunks up to the end of the last complete entry
-	bytes   int
-	dropped uint64 // count of dropped jobs for the runner to log, because Apply cannot log
-	// receipt is the kind of command that reports the job's success, or 0; see AddWithReceipt.
+	bytes   int      // of the history
+	dropped uint64   // the share of Jobs.dropped that has moved here with a claim
+	// receipt is the kind of command that reports the job's end, or 0; see AddWithReceipt.
 	receipt grid.Kind
+
+	started     int64  // logical time of the first claim that had a seed
+	seed        string // see Step
+	failures    int
+	failure     string // the latest error
+	isUnsettled bool
 }
 
-func (w *waiting) size() int64 {
-	return int64(128 + len(w.Handler) + len(w.Subject) + len(w.Data) + w.bytes)
+func (w *waiting) payload() int64 { return int64(len(w.Data) + w.bytes + len(w.failure)) }
+
+func (w *waiting) size() int64 { return int64(128+len(w.Handler)+len(w.Subject)) + w.payload() }
+
+// dropIncompleteEntry removes the chunks that a runner has left when it stopped.
+func (w *waiting) dropIncompleteEntry() {
+	for _, piece := range w.history[w.whole:] {
+		w.bytes -= len(piece)
+	}
+	w.history = slices.Clip(w.history[:w.whole])
 }
 
 // New returns the state of a slot without jobs.
@@ -55,14 +69,13 @@ func New() *Jobs { return &Jobs{} }
 
 // Clone returns an immutable copy of the state.
 func (s *Jobs) Clone() *Jobs {
-	return &Jobs{s.plan, s.timers, s.last, *s.byID.Copy(), *s.turns.Copy(), s.bytes, s.dropped,
-		s.heldFrom}
+	return &Jobs{s.plan, s.timers, s.last, *s.byID.Copy(), s.index.clone(), s.dropped, s.heldFrom}
 }
 
 // Sizes returns how many jobs wait or run, and how many schedules there are.
 func (s *Jobs) Sizes() (jobs, schedules grid.Size) {
 	n := int64(len(s.timers))
-	jobs = grid.Size{Count: int64(s.byID.Len()), Bytes: s.bytes}
+	jobs = grid.Size{Count: int64(s.byID.Len()), Bytes: s.index.bytes}
 	return jobs, grid.Size{Count: n, Bytes: 128 * n}
 }
 
@@ -79,11 +92,16 @@ var commands = grid.Handlers[*Jobs]{
 	kindHold:  grid.Action((*Jobs).hold),
 
 	kindAddWithReceipt: grid.Action((*Jobs).enqueueWithReceipt),
+	kindRetry:          grid.Action((*Jobs).retry),
+	kindDiscard:        grid.Action((*Jobs).discard),
 }
 
 var queries = grid.Handlers[*Jobs]{
 	kindDue:   grid.Query((*Jobs).anyDue),
 	kindPiece: grid.Query((*Jobs).piece),
+	kindLoad:  grid.Query((*Jobs).load),
+	kindList:  grid.Query((*Jobs).list),
+	kindFind:  grid.Query((*Jobs).find),
 }
 
 // Apply executes one command. On error it returns a *fault.Error and changes nothing.
@@ -120,9 +138,9 @@ func (s Schedule) after(stamp int64) int64 {
 func (s *Jobs) enqueue(t *grid.Turn, j Job) error {
 	if t.FeatureLevel < stepLevel {
 		j.Data = ""
-	} else if j.Handler == MatchTask {
-		s.last++
-		s.put(s.last, &waiting{Job: j})
+	} else if j.Handler == MatchTask || j.Handler == TurnDue {
+		// If a deploy has removed their code, these jobs fail and tell an operator so.
+		s.add(j, t.FeatureLevel)
 		return nil
 	}
 	err := checkName(j.Subject, subjectBytesMax)
@@ -134,16 +152,19 @@ func (s *Jobs) enqueue(t *grid.Turn, j Job) error {
 
 func (s *Jobs) add(j Job, level uint64) { s.admit(&waiting{Job: j}, level) }
 
-// admit queues a new job, unless the queue has no room for it.
+// admit queues a new job.
 func (s *Jobs) admit(w *waiting, level uint64) {
-	// Drop a turn-based match's TurnDue job if it is a duplicate or the queue is long. The
-	// match will add the job again, whereas other jobs are added only once and need the room.
-	if w.Handler == TurnDue && (s.turns.Contains(w.Subject) || s.byID.Len() >= turnQueueMax) {
-		return
+	if w.Handler == TurnDue {
+		if id, has := s.index.turns.Get(w.Subject); has {
+			_ = s.retry(nil, jobID{id}) // fails unless the job is unsettled
+			return
+		}
+		// The match will add the job again, whereas other jobs are added only once.
+		if s.byID.Len()-s.index.unsettled.Len() >= turnQueueMax {
+			return
+		}
 	}
-	// Scheduled jobs may exceed the queue's limit. They cannot grow the queue much, because there
-	// are at most SchedulesMax schedules, with one job each.
-	if w.Handler != Scheduled && s.byID.Len() >= waitingLimit(level) {
+	if level < stepLevel && w.Handler != Scheduled && s.byID.Len() >= waitingLimit(level) {
 		s.dropped++
 		return
 	}
@@ -153,47 +174,40 @@ func (s *Jobs) admit(w *waiting, level uint64) {
 
 func (s *Jobs) put(id uint64, w *waiting) {
 	if was, found := s.byID.Set(id, w); found {
-		s.bytes -= was.size()
+		s.index.remove(id, was)
 	}
-	s.bytes += w.size()
-	if w.Handler == TurnDue && w.claim == 0 {
-		s.turns.Insert(w.Subject)
-	}
+	s.index.add(id, w)
 }
 
-// next returns the oldest job that is neither leased nor held. It returns nil if there is none, or
-// if version is not the active version of the script modules.
-func (s *Jobs) next(version uint64, now int64) (id uint64, w *waiting) {
-	if version != s.plan.Version {
-		return 0, nil
+func (s *Jobs) remove(id uint64) {
+	if was, found := s.byID.Delete(id); found {
+		s.index.remove(id, was)
 	}
-	s.byID.Scan(func(n uint64, x *waiting) bool {
-		if x.until <= now && !s.isHeld(x, now) {
-			id, w = n, x
-		}
-		return w == nil
-	})
-	return id, w
 }
 
 func (s *Jobs) claim(t *grid.Turn, c claimCommand) (claimReply, error) {
-	id, w := s.next(c.version, t.Stamp)
-	if w == nil {
+	isOld := t.FeatureLevel < stepLevel
+	if isOld {
+		c = claimCommand{version: c.version}
+	}
+	id := s.next(search{c.version, t.Stamp, c.onlyTasks, isOld})
+	w, found := s.byID.Get(id)
+	if !found {
 		return claimReply{}, nil
 	}
-	if w.Handler == TurnDue && w.claim == 0 { // let later events queue a new job for the match
-		s.turns.Delete(w.Subject)
-	}
 	now := *w
-	now.claim, now.until = t.Stamp, t.Stamp+lease.Microseconds()
-	now.dropped, s.dropped = now.dropped+s.dropped, 0
-	for _, piece := range w.history[w.whole:] {
-		now.bytes -= len(piece)
+	now.claim = t.Stamp
+	now.until = t.Stamp + lease.Microseconds()
+	now.dropped += s.dropped
+	s.dropped = 0
+	now.dropIncompleteEntry()
+	if now.seed == "" && c.seed != "" {
+		now.seed = c.seed
+		now.started = t.Stamp
 	}
-	now.history = slices.Clip(w.history[:w.whole])
 	s.put(id, &now)
-	return claimReply{id, now.claim, uint64(now.whole), now.dropped,
-		w.Handler, w.Subject, w.At, w.Data}, nil
+	return claimReply{id, now.claim, uint64(now.whole), now.dropped, w.Handler, w.Subject, w.At,
+		w.Data, now.seed, now.started, now.failures}, nil
 }
 
 // claimed returns a leased job, or nil if it has ended or another runner has taken it over.
@@ -209,8 +223,11 @@ func (s *Jobs) end(t *grid.Turn, c endCommand) error {
 	if w == nil {
 		return nil
 	}
-	s.byID.Delete(c.id)
-	s.bytes -= w.size()
+	if c.failed && t.FeatureLevel >= stepLevel {
+		s.fail(t, w, c)
+		return nil
+	}
+	s.remove(c.id)
 	if !c.failed {
 		w.sendReceipt(t)
 	}
@@ -262,13 +279,21 @@ func (s *Jobs) Tick(t *grid.Turn) {
 		if x.at == 0 || x.at*second > t.Stamp {
 			continue
 		}
-		if _, runs := s.byID.Get(x.job); !runs {
-			s.add(Job{Handler: Scheduled, Subject: s.plan.Schedules[i].Name, At: x.at},
-				t.FeatureLevel)
+		latest, has := s.byID.Get(x.job)
+		isBusy := has && !latest.isUnsettled
+		if !isBusy && !s.isPaused(s.plan.Schedules[i]) {
+			j := Job{Handler: Scheduled, Subject: s.plan.Schedules[i].Name, At: x.at}
+			s.add(j, t.FeatureLevel)
 			s.timers[i].job = s.last
 		}
 		s.timers[i].at = s.plan.Schedules[i].after(t.Stamp)
 	}
+}
+
+// isPaused reports whether a schedule waits until an operator has settled some of its jobs.
+func (s *Jobs) isPaused(x Schedule) bool {
+	count, _ := s.index.bySchedule.Get(x.Name)
+	return count >= ScheduleUnsettledMax
 }
 
 // Query serves a read-only query.
@@ -277,8 +302,8 @@ func (s *Jobs) Query(kind grid.Kind, body, out []byte) ([]byte, error) {
 }
 
 func (s *Jobs) anyDue(q dueQuery) (call.BoolReply, error) {
-	_, w := s.next(q.version, q.now)
-	return call.BoolReply{Yes: w != nil}, nil
+	id := s.next(search{version: q.version, now: q.now, onlyTasks: q.onlyTasks})
+	return call.BoolReply{Yes: id != 0}, nil
 }
 
 func (s *Jobs) piece(q pieceQuery) (pieceReply, error) {

@@ -45,7 +45,7 @@ func TestHistory(t *testing.T) {
 	s := sample(t)
 	frozen := s.Clone()
 	before := string(gridtest.Encode(frozen))
-	_, _ = s.claim(&grid.Turn{Stamp: claimedAt + lease.Microseconds()}, claimCommand{1})
+	_, _ = s.claim(&grid.Turn{Stamp: claimedAt + lease.Microseconds()}, claimCommand{version: 1})
 	w, _ := s.byID.Get(1)
 	if w.claim = claimedAt; len(w.history) != 1 {
 		t.Fatalf("the history is %q", w.history)
@@ -64,9 +64,11 @@ func FuzzCommands(f *testing.F) {
 	for _, c := range sampleCommands() {
 		f.Add(uint16(c.kind), c.body)
 	}
+	f.Add(uint16(kindEnd), appendEndCommand(nil, endCommand{leaseID{1, claimedAt}, true, "no", 2, []byte("x")}))
 	f.Fuzz(func(t *testing.T, kind uint16, body []byte) {
 		s := sample(t)
-		_, _ = s.Apply(&grid.Turn{Stamp: 99 * second, Outbox: new(receipts)}, grid.Kind(kind), body, nil)
+		now := &grid.Turn{Stamp: 99 * second, FeatureLevel: stepLevel, Outbox: new(receipts)}
+		_, _ = s.Apply(now, grid.Kind(kind), body, nil)
 		_, _ = s.Query(grid.Kind(kind), body, nil)
 		gridtest.Recode(t, Decode, s)
 	})
@@ -75,11 +77,11 @@ func FuzzCommands(f *testing.F) {
 func FuzzDecode(f *testing.F) {
 	gridtest.FuzzDecode(f, Decode, func(_ *testing.T, s *Jobs) {
 		s.Tick(&grid.Turn{Stamp: 1e15})
-		_, _ = s.claim(&grid.Turn{Stamp: 1e15}, claimCommand{1})
+		_, _ = s.claim(&grid.Turn{Stamp: 1e15}, claimCommand{version: 1})
 	}, New(), sample(f))
 }
 
-// TestTooManyWait checks that a full queue drops and counts leaderboard reset jobs, but still accepts scheduled jobs.
+// TestTooManyWait checks that at level 2 a full queue drops and counts reset jobs, but accepts scheduled jobs.
 func TestTooManyWait(t *testing.T) {
 	s := sample(t)
 	for range waitingLimit(2) + 1 {
@@ -90,7 +92,7 @@ func TestTooManyWait(t *testing.T) {
 		t.Errorf("the schedule's job is %+v", w)
 	}
 	for _, stamp := range []int64{1e12, 2e12} { // claim the job twice, as if the first claim's reply were lost
-		if c, _ := s.claim(&grid.Turn{Stamp: stamp}, claimCommand{1}); c.dropped != 2 || s.dropped != 0 {
+		if c, _ := s.claim(&grid.Turn{Stamp: stamp}, claimCommand{version: 1}); c.dropped != 2 || s.dropped != 0 {
 			t.Errorf("the claim tells of %d dropped jobs, want 2; %d are left to tell", c.dropped, s.dropped)
 		}
 	}
@@ -123,9 +125,9 @@ func TestTurnsDoNotPileUp(t *testing.T) {
 	add(1)
 	s = gridtest.Recode(t, Decode, s).Clone()
 	add(1)
-	_, _ = s.claim(&grid.Turn{Stamp: claimedAt}, claimCommand{0})
+	_, _ = s.claim(&grid.Turn{Stamp: claimedAt}, claimCommand{version: 0})
 	add(2)
-	_, _ = s.claim(&grid.Turn{Stamp: claimedAt + lease.Microseconds()}, claimCommand{0}) // claims the first job again
+	_, _ = s.claim(&grid.Turn{Stamp: claimedAt + lease.Microseconds()}, claimCommand{}) // claims the first job again
 	add(2)
 	for s = New(); s.byID.Len() < turnQueueMax; {
 		s.add(Job{Handler: BoardReset, Subject: "race", At: 5}, 2)

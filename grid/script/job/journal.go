@@ -10,8 +10,8 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 )
 
-// Journal is the history of a function that runs outside the queue. Its owner stores it, and
-// ensures that only one node at a time can add to it. A match keeps one with its checkpoint.
+// Journal is the history of a step. Its owner stores it, and ensures that only one node at a time
+// can add to it. The owner is the queue, a match or a purchase's task.
 type Journal struct {
 	ID      grid.ID // unique, and the same in every run; its owner must list it: see grid.OfStep
 	Entries []byte  // from earlier runs; an incomplete last entry is ignored
@@ -20,10 +20,12 @@ type Journal struct {
 	Store func(added []byte) error
 	// IsOwner is asked while a call waits for a service, and interrupts the run by returning false.
 	IsOwner func() bool
+
+	isNeverRetried bool // a job below stepLevel, whose history has no entryEffect
 }
 
-// Run calls a function whose writes apply once, however often it runs with the same journal. Like
-// the callback of RunNext, it must make its calls through WithHistory with the given context.
+// Run calls a function whose writes apply once, however often it runs with the same journal. It
+// must make its calls through WithHistory with the given context, and stop when that ends.
 //
 // A call waits for as long as its service is unavailable, even beyond the function's time limit, so
 // the function never sees a transient error. If that limit has passed by then, it is interrupted.
@@ -77,14 +79,11 @@ var (
 // stalledAfter tells a read that has hung from one that an endless loop makes at its time limit.
 const stalledAfter = time.Second
 
-// await is like retry. With a journal, it outlasts ctx, and then interrupts the run if the call has
-// taken at least the given time.
+// await is like retry, but outlasts ctx. It then interrupts the run if the call has taken at least
+// the given time.
 func (j *history) await(
 	ctx context.Context, long time.Duration, send func(context.Context) ([]byte, error),
 ) ([]byte, error) {
-	if j.journal == nil {
-		return j.retry(ctx, send)
-	}
 	patient, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
 	defer context.AfterFunc(j.running, cancel)()

@@ -3,7 +3,11 @@ package job
 // claimCommand leases the oldest available job, if the given version of the modules is active.
 //
 //codec:generate command
-type claimCommand struct{ version uint64 }
+type claimCommand struct {
+	version   uint64
+	seed      string `codec:"omitempty,bytes"` // for a job that has none yet
+	onlyTasks bool   `codec:"omitempty"`
+}
 
 // claimReply is empty if no job is available.
 //
@@ -12,10 +16,13 @@ type claimReply struct {
 	id               uint64 `codec:"omitempty"`
 	stamp            int64  `codec:"grouped"`
 	pieces           uint64 `codec:"grouped"` // number of chunks in the job's stored history
-	dropped          uint64 `codec:"grouped"` // jobs dropped from a full queue
+	dropped          uint64 `codec:"grouped"` // see Jobs.dropped
 	handler, subject string `codec:"grouped"`
 	at               int64  `codec:"grouped"`
 	data             string `codec:"omitempty,bytes"`
+	seed             string `codec:"omitempty,bytes"`
+	started          int64  `codec:"grouped"`
+	failures         int    `codec:"omitempty,size"`
 }
 
 // leaseID identifies a job and a runner's lease on it.
@@ -27,7 +34,11 @@ type leaseID struct {
 //codec:generate command
 type endCommand struct {
 	leaseID `codec:"inline"`
-	failed  bool `codec:"omitempty"` // the function has returned an error
+	failed  bool   `codec:"omitempty"` // the function has returned an error
+	failure string `codec:"omitempty"`
+	// The next attempt's history has tail in place of the last cut bytes.
+	cut  uint64 `codec:"omitempty"`
+	tail []byte `codec:"omitempty,view"`
 }
 
 //codec:generate command
@@ -40,8 +51,9 @@ type noteCommand struct {
 
 //codec:generate command
 type dueQuery struct {
-	version uint64
-	now     int64
+	version   uint64
+	now       int64
+	onlyTasks bool `codec:"omitempty"`
 }
 
 //codec:generate command

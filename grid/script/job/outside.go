@@ -25,7 +25,7 @@ func CallOutside(ctx context.Context, name string, call func() ([]byte, error)) 
 	// Record temporary errors too. The script has seen them, and leaving one out would give each
 	// later result to the wrong call.
 	j.buffer(entryRead, key, reply, err)
-	if j.journal != nil && err == nil {
+	if err == nil && !j.journal.isNeverRetried {
 		j.buffer(entryEffect, 0, nil, nil)
 	}
 	if err := j.store(ctx, j.fresh); err != nil {

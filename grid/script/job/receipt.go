@@ -7,27 +7,29 @@ const receiptLevel = 8
 
 //codec:generate command
 type addWithReceiptCommand struct {
-	receipt uint64 // a grid.Kind
-	job     Job
+	handler, subject string
+	at               int64
+	receipt          uint64 // a grid.Kind
 }
 
 // AddWithReceipt is like Add, and later sends a command of the given kind to the slot of j.Subject.
-// ReadReceipt decodes its body. The receipt is sent once the job has succeeded, or at once if no
-// function handles the job. A job that fails, or that a full queue drops, never sends one.
+// ReadReceipt decodes its body. The receipt is sent once the job has succeeded or an operator has
+// discarded it, or at once if no function handles the job. The job must have no Data.
 func AddWithReceipt(t *grid.Turn, j Job, receipt grid.Kind) {
-	body := appendAddWithReceiptCommand(nil, addWithReceiptCommand{uint64(receipt), j})
-	t.Outbox.Send(home(), kindAddWithReceipt, body)
+	c := addWithReceiptCommand{j.Handler, j.Subject, j.At, uint64(receipt)}
+	t.Outbox.Send(home(), kindAddWithReceipt, appendAddWithReceiptCommand(nil, c))
 }
 
 // ReadReceipt returns the job that a receipt is for.
 func ReadReceipt(body []byte) (Job, error) { return Job{}.Codec().Parse(body) }
 
 func (s *Jobs) enqueueWithReceipt(t *grid.Turn, c addWithReceiptCommand) error {
-	if err := checkName(c.job.Subject, subjectBytesMax); err != nil {
+	if err := checkName(c.subject, subjectBytesMax); err != nil {
 		return err
 	}
-	w := &waiting{Job: c.job, receipt: grid.Kind(c.receipt)}
-	if s.plan.Handles(c.job) {
+	j := Job{Handler: c.handler, Subject: c.subject, At: c.at}
+	w := &waiting{Job: j, receipt: grid.Kind(c.receipt)}
+	if s.plan.Handles(j) {
 		s.admit(w, t.FeatureLevel)
 	} else {
 		w.sendReceipt(t)

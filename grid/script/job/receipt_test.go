@@ -19,7 +19,7 @@ func (r *receipts) Send(to grid.Slot, kind grid.Kind, body []byte) {
 	}
 }
 
-func TestReceiptOnlyAfterSuccess(t *testing.T) {
+func TestReceiptOnlyAfterSuccessOrDiscard(t *testing.T) {
 	s, sent := New(), new(receipts)
 	now := &grid.Turn{Stamp: claimedAt, FeatureLevel: receiptLevel, Outbox: sent}
 	expect := func(want ...string) {
@@ -32,21 +32,26 @@ func TestReceiptOnlyAfterSuccess(t *testing.T) {
 	_ = s.setPlan(now, Plan{Version: 1, Handlers: []string{BoardReset}})
 	for _, j := range []Job{{BoardReset, "fails", 5, ""}, {BoardReset, "pays", 5, ""},
 		{TournamentEnd, "unhandled", 5, ""}} {
-		_ = s.enqueueWithReceipt(now, addWithReceiptCommand{uint64(kindReceipt), j})
+		_ = s.enqueueWithReceipt(now, addWithReceiptCommand{j.Handler, j.Subject, j.At, uint64(kindReceipt)})
 	}
 	expect("unhandled")
 
-	c, _ := s.claim(now, claimCommand{1})
-	_ = s.end(now, endCommand{leaseID{c.id, c.stamp}, true})
+	c, _ := s.claim(now, claimCommand{version: 1})
+	failing, _ := s.byID.Get(c.id)
+	failing.failures = AttemptsMax - 1
+	_ = s.end(now, endCommand{leaseID: leaseID{c.id, c.stamp}, failed: true})
+	unsettled := jobID{c.id}
 	expect("unhandled")
 
-	lost, _ := s.claim(now, claimCommand{1})
+	lost, _ := s.claim(now, claimCommand{version: 1})
 	now.Stamp += lease.Microseconds()
-	c, _ = s.claim(now, claimCommand{1})
+	c, _ = s.claim(now, claimCommand{version: 1})
 	_ = s.end(now, endCommand{leaseID: leaseID{lost.id, lost.stamp}})
 	expect("unhandled")
 	for range 2 {
 		_ = s.end(now, endCommand{leaseID: leaseID{c.id, c.stamp}})
 		expect("unhandled", "pays")
 	}
+	_ = s.discard(now, unsettled)
+	expect("unhandled", "pays", "fails")
 }

@@ -1,16 +1,20 @@
 package job
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/fault"
 )
 
 // Calls is the part of call.Client that a Runner needs.
@@ -24,22 +28,21 @@ type Calls interface {
 		id grid.RequestID) ([]byte, error)
 }
 
-// Runner claims and runs jobs on one node. It is safe for concurrent use.
+// Runner runs steps on one node. It is safe for concurrent use.
 type Runner struct {
 	Calls Calls
 	Clock clock.Clock
+	// OnlyTasks makes RunNext skip all jobs other than MatchTask.
+	OnlyTasks bool
 }
 
-// ErrInterrupted means that a job did not finish and will run again. The callback of RunNext may
-// return or wrap it if the job could not start.
+// ErrInterrupted means that a step did not finish and will run again, without counting as a
+// failure. Its function may return or wrap it if the step could not start.
 var ErrInterrupted = errors.New("the job was interrupted and will resume")
 
-// RunNext claims the oldest available job, passes it to the callback, and returns the job. It
-// returns nil if no job is available, or if the given modules version is not the active one. The
-// error comes from the callback or from the grid.
-//
-// The callback must make its calls through WithHistory with the context that it receives, and must
-// stop when that context ends.
+// RunNext claims an available job, runs one attempt of it with Run, and returns the job. It returns
+// nil if no job is available, or if the given modules version is not the active one. The error
+// comes from the function or from the grid.
 func (r Runner) RunNext(
 	ctx context.Context, version uint64, do func(context.Context, Job) error,
 ) (*Job, error) {
@@ -47,27 +50,24 @@ func (r Runner) RunNext(
 	if c == nil {
 		return nil, err
 	}
-	running, stop := context.WithCancelCause(ctx)
+	leased, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	j := &history{retrier: c.retrier, stop: stop, client: c.clientID(), persist: c.appendHistory}
-	j.course.Dropped = c.dropped
-	r.Clock.AfterFunc(renewEvery, func() { c.renew(running, stop) })
-	entries, err := c.readHistory(running)
-	if err == nil {
-		err = j.load(entries, version)
-	}
+	r.Clock.AfterFunc(renewEvery, func() { c.renew(leased, stop) })
+	journal, err := c.openJournal(leased)
 	if err != nil {
 		return &c.Job, fmt.Errorf("%w: read its history: %w", ErrInterrupted, err)
 	}
-	failed := do(context.WithValue(running, historyKey{}, j), c.Job)
-	if running.Err() != nil {
-		return &c.Job, fmt.Errorf("%w: %w", ErrInterrupted, context.Cause(running))
+	failed := r.Run(WithStep(leased, c.step), journal, version,
+		func(ctx context.Context) error { return do(ctx, c.Job) })
+	unsaved, isExtended := bytes.CutPrefix(journal.Entries, c.stored)
+	if errors.Is(failed, errWaited) && isExtended && !c.isTorn {
+		// Without its last answer, a function that writes after its time limit would never advance.
+		_ = c.appendHistory(leased, unsaved) // it resumes in any case
 	}
 	if errors.Is(failed, ErrInterrupted) {
 		return &c.Job, failed
 	}
-	end := appendEndCommand(nil, endCommand{c.leaseID, failed != nil})
-	if _, err := c.command(running, kindEnd, end); err != nil {
+	if err := c.end(ctx, journal, failed); err != nil {
 		return &c.Job, fmt.Errorf("%w: end it: %w", ErrInterrupted, err)
 	}
 	return &c.Job, failed
@@ -78,8 +78,34 @@ type claim struct {
 	*retrier
 	Job
 	leaseID
-	pieces  uint64 // number of chunks in the job's stored history
-	dropped uint64 // jobs dropped from a full queue, for this runner to log
+	step   *Step  // nil below stepLevel
+	pieces uint64 // number of chunks in the job's stored history
+	stored []byte // the complete entries in those chunks
+	isTorn bool   // the chunks may end with a part of an entry
+}
+
+// end reports the outcome of an attempt. Without a failure, the job is over for good.
+func (c *claim) end(ctx context.Context, journal *Journal, failed error) error {
+	end := endCommand{leaseID: c.leaseID}
+	if failed != nil {
+		end.failed = true
+		end.failure = FailureText(failed)
+		same := commonPrefix(c.stored, journal.Entries)
+		// If the change does not fit into a command, the next attempt resumes as after a crash.
+		if tail := journal.Entries[same:]; len(tail) <= pieceBytes {
+			end.cut = uint64(len(c.stored) - same)
+			end.tail = tail
+		}
+	}
+	_, err := c.command(ctx, kindEnd, appendEndCommand(nil, end))
+	return err
+}
+
+func commonPrefix(a, b []byte) (length int) {
+	for length < min(len(a), len(b)) && a[length] == b[length] {
+		length++
+	}
+	return length
 }
 
 // claim leases the next available job, or returns nil if there is none. It first checks for a job
@@ -87,18 +113,55 @@ type claim struct {
 func (r Runner) claim(ctx context.Context, version uint64) (*claim, error) {
 	ctx, cancel := context.WithTimeout(ctx, lease)
 	defer cancel()
+	hasSteps := r.Calls.AtLevel(stepLevel)
+	if r.OnlyTasks && !hasSteps {
+		return nil, nil
+	}
 	due, err := call.Query[call.BoolReply](ctx, r.Calls, home(), kindDue,
-		dueQuery{version, r.Clock.Micros()})
+		dueQuery{version, r.Clock.Micros(), r.OnlyTasks})
 	if err != nil || !due.Yes {
 		return nil, err
 	}
-	c, err := call.Reply[claimReply](
-		r.Calls.Repeat(ctx, home(), kindClaim, appendClaimCommand(nil, claimCommand{version})))
-	if err != nil || c.id == 0 {
+	command := claimCommand{version: version, onlyTasks: r.OnlyTasks}
+	if hasSteps {
+		seed := make([]byte, len(Step{}.Seed))
+		r.Calls.Random(seed)
+		command.seed = string(seed)
+	}
+	got, err := call.Reply[claimReply](
+		r.Calls.Repeat(ctx, home(), kindClaim, appendClaimCommand(nil, command)))
+	if err != nil || got.id == 0 {
 		return nil, err
 	}
-	return &claim{retrier: &retrier{Runner: r}, Job: Job{c.handler, c.subject, c.at, c.data},
-		leaseID: leaseID{c.id, c.stamp}, pieces: c.pieces, dropped: c.dropped}, nil
+	c := &claim{retrier: &retrier{Runner: r}, Job: Job{got.handler, got.subject, got.at, got.data},
+		leaseID: leaseID{got.id, got.stamp}, pieces: got.pieces}
+	if got.seed != "" {
+		c.step = &Step{Now: time.UnixMicro(got.started), Failures: got.failures}
+		copy(c.step.Seed[:], got.seed)
+	}
+	return c, nil
+}
+
+// openJournal returns a journal that the queue's slot stores. The context ends with the lease.
+func (c *claim) openJournal(leased context.Context) (*Journal, error) {
+	entries, err := c.readHistory(leased)
+	if err != nil {
+		return nil, err
+	}
+	c.stored = slices.Clip(entries)
+	store := func(added []byte) error {
+		err := c.appendHistory(leased, added)
+		c.isTorn = err != nil
+		switch {
+		case err == nil:
+			c.stored = append(c.stored, added...)
+		case fault.CodeOf(err) == fault.ResourceExhausted && !isTransient(err):
+			return fault.New(fault.OutOfRange, "%s", fault.Of(err).Message)
+		}
+		return err
+	}
+	return &Journal{ID: c.clientID(), Entries: entries, Store: store,
+		IsOwner: func() bool { return leased.Err() == nil }, isNeverRetried: c.step == nil}, nil
 }
 
 // clientID returns the client of the job's request IDs, which is the same in every run.

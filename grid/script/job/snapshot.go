@@ -9,13 +9,19 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
+// The numbers of fields that every job has in a snapshot, and that stepLevel has added.
+const (
+	jobFields  = 9
+	stepFields = 7
+)
+
 // Encode writes a snapshot, which consists of:
 //   - the plan;
 //   - [last job id, dropped count, job count, …], ending with each schedule's due time and job
 //     id, and then the start of a hold if there is one;
 //   - for each job, [id, claim stamp, lease end, dropped count, complete chunks, all chunks,
-//     handler, subject, due time, kind of receipt, data], followed by the chunks of its
-//     history. The last two are omitted if they are empty.
+//     handler, subject, due time, …], followed by the chunks of its history. A job that has any of
+//     them ends with [kind of receipt, data, seed, start, failures, failure, is unsettled].
 func (s *Jobs) Encode(e *pack.Encoder) {
 	e.End(s.plan.Append(e.Begin()))
 	fields := 3 + 2*len(s.timers)
@@ -32,10 +38,10 @@ func (s *Jobs) Encode(e *pack.Encoder) {
 	}
 	e.End(b)
 	s.byID.Scan(func(id uint64, w *waiting) bool {
-		hasMore := w.receipt != 0 || w.Data != ""
-		fields := 9
+		hasMore := w.receipt != 0 || w.Data != "" || w.seed != "" || w.failures > 0
+		fields := jobFields
 		if hasMore {
-			fields += 2
+			fields += stepFields
 		}
 		b := pack.AppendUint(pack.AppendArray(e.Begin(), fields), id)
 		b = pack.AppendUint(pack.AppendInt(pack.AppendInt(b, w.claim), w.until), w.dropped)
@@ -43,6 +49,9 @@ func (s *Jobs) Encode(e *pack.Encoder) {
 		b = pack.AppendInt(pack.AppendString(pack.AppendString(b, w.Handler), w.Subject), w.At)
 		if hasMore {
 			b = pack.AppendBytes(pack.AppendUint(b, uint64(w.receipt)), []byte(w.Data))
+			b = pack.AppendInt(pack.AppendBytes(b, []byte(w.seed)), w.started)
+			b = pack.AppendString(pack.AppendUint(b, uint64(w.failures)), w.failure)
+			b = pack.AppendBool(b, w.isUnsettled)
 		}
 		e.End(b)
 		for _, piece := range w.history {
@@ -82,14 +91,19 @@ func Decode(d *pack.Decoder) (s *Jobs, err error) {
 
 func (s *Jobs) decodeJob(d *pack.Decoder) error {
 	in := d.Next()
-	more := in.Fields(9)
+	more := in.Fields(jobFields)
 	id, w := in.Uint(), &waiting{claim: in.Int(), until: in.Int(), dropped: in.Uint()}
 	whole, pieces := in.Uint(), in.Uint()
 	w.Job = Job{Handler: string(in.String()), Subject: string(in.String()), At: in.Int()}
-	if more >= 2 {
+	if more >= stepFields {
 		w.receipt = grid.Kind(in.Uint())
 		w.Data = string(in.Bytes())
-		more -= 2
+		w.seed = string(in.Bytes())
+		w.started = in.Int()
+		w.failures = int(min(in.Uint(), math.MaxInt32))
+		w.failure = string(in.String())
+		w.isUnsettled = in.Bool()
+		more -= stepFields
 	}
 	if err := in.End(more); err != nil {
 		return err

@@ -89,8 +89,11 @@ type Module struct {
 
 	// Refused is the last retryable error that a function raised in the script. TimedOut is set
 	// when an HTTP request times out. BeginCall resets both.
-	Refused    *fault.Error
-	TimedOut   bool
+	Refused  *fault.Error
+	TimedOut bool
+	// Job is set while the VM runs a step that is not a match's callback.
+	Job *job.Step
+
 	recipients backend.Recipients
 	api        backend.API
 	match      *runningMatch // nil unless the VM runs an authoritative match
@@ -103,8 +106,11 @@ func New(vm VM, h *Host) *Module {
 	return m
 }
 
-// Now returns the time that scripts see. It stands still during a match's Step.
+// Now returns the time that scripts see. It stands still during a step.
 func (m *Module) Now() time.Time {
+	if m.Job != nil {
+		return m.Job.Now
+	}
 	if step := m.Step(); step != nil {
 		return step.Now
 	}
