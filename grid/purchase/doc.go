@@ -10,8 +10,8 @@
 //
 // Backlog keeps a store's message as a Task until it is verified and recorded. Recording queues a
 // further Task for each callback, in the transaction that detects duplicates. Any node can lease a
-// task. Jobs and the record outbox would not do: a job is not retried after an error and cannot be
-// added in a record transaction, and the outbox delivers only to slots.
+// task. A callback runs as a step (package job), and its task stores the history. The job queue
+// would not do, because a job cannot be added or removed in a record transaction.
 //
 // # Invariants
 //

@@ -3,7 +3,6 @@ package purchase
 import (
 	"cmp"
 	"context"
-	"errors"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
@@ -46,7 +45,9 @@ func (b *Backlog) Notify(ctx context.Context, n Notification) (stored *Purchase,
 	}
 	n.Purchase.Transaction = stored.Transaction
 	n.Purchase.Variant = stored.Variant
-	return stored, b.update(ctx, n.enqueue)
+	mayOmitCount := b.Services.Calls.AtLevel(uncountedLevel)
+	return stored, b.update(ctx,
+		func(tx record.Tx, now int64) error { return n.enqueue(tx, now, mayOmitCount) })
 }
 
 // readMarks returns the keys of a payment's marks, and their values as a purchase.
@@ -91,11 +92,8 @@ func (n *Notification) seedMarks(tx record.Tx) error {
 		putNumber(tx, marks, refund, told.Refunded), putNumber(tx, marks, reversal, told.Reversed))
 }
 
-// ErrUnowned means that a callback was not queued, because too many are waiting for a player.
-var ErrUnowned = errors.New("too many notifications are waiting for a player to validate")
-
 // enqueue queues the callback for a recorded notification.
-func (n Notification) enqueue(tx record.Tx, now int64) error {
+func (n Notification) enqueue(tx record.Tx, now int64, mayOmitCount bool) error {
 	stored, err := get(tx, n.Purchase.Subscription, n.Purchase.rowKey())
 	if err != nil || stored.User == (grid.ID{}) && !stored.Subscription {
 		return err // a one-time purchase never gains an owner
@@ -112,16 +110,12 @@ func (n Notification) enqueue(tx record.Tx, now int64) error {
 	// Keep no personal data but the payload, and not even that if it is about a deleted player.
 	n.Purchase.User, n.Purchase.Notification = grid.ID{}, ""
 	n.Purchase.SeenBefore = stored.Response != ""
-	if stored.User == (grid.ID{}) {
-		count, err := getNumber(tx, marks, laneOf(stored.Store, stored.Subject()[0]))
-		if err != nil || count >= TasksMax/2/lanes {
-			return cmp.Or(err, ErrUnowned)
-		}
-		if !stored.unclaimed() {
-			n.Payload = "{}"
-		}
+	isUnowned := stored.User == (grid.ID{})
+	if isUnowned && !stored.unclaimed() {
+		n.Payload = "{}"
 	}
 	subject, task := stored.Subject(), Task{Store: stored.Store, Since: now, Notification: &n}
+	task.IsUncounted = isUnowned && mayOmitCount
 	expired, err := getNumber(tx, marks, subject)
 	if err := cmp.Or(err, push(tx, subject, task)); err != nil {
 		return err

@@ -14,16 +14,20 @@ import (
 )
 
 const (
-	// TasksMax is how many of one store's notifications can wait in the Backlog. Notifications
-	// whose player is unknown may fill half of it.
+	// TasksMax is how many of one store's notifications can wait in the Backlog. A callback without
+	// a player does not count, because most of those wait for ever.
 	TasksMax = 1 << 17
-	// TaskAgeMax is how long a notification is retried, or waits for its player.
-	TaskAgeMax = 30 * 24 * time.Hour
+	// MessageAttemptsMax is how often the store is asked about a message before an operator must
+	// decide. That takes three days.
+	MessageAttemptsMax = 84
 	// LeaseTime is how long a task stays with a node that has stopped renewing it.
 	LeaseTime = 15 * time.Second
 
 	lanes = 16 // tasks are counted in this many rows, so that transactions rarely conflict
 	byDue = "by_due"
+
+	// uncountedLevel is the feature level from which all nodes know Task.IsUncounted.
+	uncountedLevel = 8
 )
 
 // tasks holds a queue for each subject, which is a purchase or an unverified message. Only the
@@ -40,6 +44,9 @@ type Task struct {
 	Failures     int           `json:",omitempty"`
 	Message      string        `json:",omitempty"`
 	Notification *Notification `json:",omitempty"` // nil for a message
+	Failure      string        `json:",omitempty"` // the error of the latest attempt
+	Progress     *Progress     `json:",omitempty"` // nil until a callback starts
+	IsUncounted  bool          `json:",omitempty"` // it had no player when it was added
 
 	subject grid.ID `key:"subject"`
 	number  int64   `key:"number"`
@@ -84,28 +91,55 @@ func laneOf(store Store, n byte) grid.ID { return grid.ID{byte(store), n % lanes
 
 // push appends a task to a queue, unless the store already has about TasksMax tasks.
 func push(tx record.Tx, subject grid.ID, t Task) error {
-	r, lane := queueOf(subject), laneOf(t.Store, subject[0])
+	r := queueOf(subject)
 	r.Backward = true
 	last, err := firstTask(tx, r)
-	count, countErr := getNumber(tx, marks, lane)
-	if err := cmp.Or(err, countErr); err != nil {
+	if err != nil {
 		return err
 	}
-	if count >= TasksMax/lanes {
+	t.subject = subject
+	t.due = t.Since
+	if last != nil {
+		t.number = last.number + 1
+		t.due = forever
+	}
+	count, err := t.addToLane(tx, 1)
+	if err != nil {
+		return err
+	}
+	if count > TasksMax/lanes {
 		return Unavailable("too many notifications are waiting")
 	}
-	if t.subject, t.due = subject, t.Since; last != nil {
-		t.number, t.due = last.number+1, forever
+	return t.put(tx)
+}
+
+// addToLane changes the count of the task's lane, and returns it. An uncounted task returns 0.
+func (t *Task) addToLane(tx record.Tx, change int64) (int64, error) {
+	if t.IsUncounted {
+		return 0, nil
 	}
-	return cmp.Or(putNumber(tx, marks, lane, count+1), t.put(tx))
+	return addToMark(tx, laneOf(t.Store, t.subject[0]), change)
+}
+
+func addToMark(tx record.Tx, id grid.ID, change int64) (int64, error) {
+	n, err := getNumber(tx, marks, id)
+	if err != nil {
+		return 0, err
+	}
+	return n + change, putNumber(tx, marks, id, n+change)
 }
 
 // pop deletes the first task of a queue, and makes the next one due. It returns that task, or nil.
 func pop(tx record.Tx, t *Task) (*Task, error) {
-	lane := laneOf(t.Store, t.subject[0])
-	count, err := getNumber(tx, marks, lane)
-	if err := cmp.Or(err, putNumber(tx, marks, lane, count-1),
-		tx.Delete(tasks, t.key()...)); err != nil {
+	if t.IsUnsettled() {
+		if _, err := addToMark(tx, unsettledMark(), -1); err != nil {
+			return nil, err
+		}
+	}
+	if _, err := t.addToLane(tx, -1); err != nil {
+		return nil, err
+	}
+	if err := tx.Delete(tasks, t.key()...); err != nil {
 		return nil, err
 	}
 	next, err := firstTask(tx, queueOf(t.subject))
@@ -134,11 +168,13 @@ func (b *Backlog) Accept(ctx context.Context, subject grid.ID, store Store, mess
 	})
 }
 
-// Wake makes the first task of a subject due, unless it is running. It reports whether it did.
+// Wake makes the first task of a subject due, unless it is running or has failed. It reports
+// whether it did.
 func (b *Backlog) Wake(ctx context.Context, subject grid.ID) (woken bool, _ error) {
 	err := b.update(ctx, func(tx record.Tx, now int64) error {
 		t, err := firstTask(tx, queueOf(subject))
-		if woken = err == nil && t != nil && t.lease == 0; !woken {
+		woken = err == nil && t != nil && t.lease == 0 && t.Failures == 0
+		if !woken {
 			return err
 		}
 		t.due = min(t.due, now)
@@ -157,7 +193,7 @@ func (b *Backlog) Due(ctx context.Context) (subjects []grid.ID, _ error) {
 	return subjects, err
 }
 
-// Waiting returns the number of a store's tasks.
+// Waiting returns the number of a store's tasks that count towards TasksMax.
 func (b *Backlog) Waiting(ctx context.Context, store Store) (sum int64, _ error) {
 	ids := make([]grid.ID, lanes)
 	for i := range ids {
@@ -173,25 +209,21 @@ func (b *Backlog) Waiting(ctx context.Context, store Store) (sum int64, _ error)
 }
 
 // Take leases the first task of a subject, or returns nil if none is due. A callback gets the
-// purchase as it is stored now. If that has no owner, the callback waits for a validation, and Take
-// returns it only once it is older than TaskAgeMax.
+// purchase as it is stored now, unless an earlier attempt has written something. If the purchase
+// has no owner, the callback waits for a validation.
 func (b *Backlog) Take(ctx context.Context, subject grid.ID) (taken *Task, _ error) {
 	err := b.update(ctx, func(tx record.Tx, now int64) error {
 		taken = nil
-		t, err := firstTask(tx, queueOf(subject))
-		var stored *Purchase
-		for ; err == nil && t != nil && t.due <= now && t.Notification != nil; t, err = pop(tx, t) {
-			var outdated bool
-			if stored, outdated, err = t.Notification.check(tx, now); err != nil || !outdated {
-				break
-			}
-		}
-		if err != nil || t == nil || t.due > now {
+		t, stored, err := firstDue(tx, subject, now)
+		if t == nil || err != nil {
 			return err
 		}
-		if stored != nil && stored.User == (grid.ID{}) && now-t.Since < TaskAgeMax.Microseconds() {
+		if stored != nil && stored.User == (grid.ID{}) {
 			t.due, t.lease = now+(24*time.Hour).Microseconds(), 0 // Wake ends the wait sooner
 			return t.put(tx)
+		}
+		if t.Notification != nil && t.Progress == nil {
+			t.Progress = newProgress(b.Services.Calls, now)
 		}
 		t.due, t.lease, taken = now+LeaseTime.Microseconds(), now, t
 		if err = t.put(tx); stored != nil {
@@ -200,9 +232,29 @@ func (b *Backlog) Take(ctx context.Context, subject grid.ID) (taken *Task, _ err
 			t.Notification.describe(stored)
 			t.Notification.Purchase.SeenBefore = t.Notification.Purchase.SeenBefore && seen
 		}
+		if t.HasWritten() {
+			t.Notification.Purchase = *t.Progress.Argument
+		}
 		return err
 	})
 	return taken, err
+}
+
+// firstDue deletes a subject's outdated callbacks, and returns its first task if that is due. For a
+// callback that has not written anything, it also returns the stored purchase.
+func firstDue(tx record.Tx, subject grid.ID, now int64) (*Task, *Purchase, error) {
+	t, err := firstTask(tx, queueOf(subject))
+	for err == nil && t != nil && t.due <= now {
+		if t.Notification == nil || t.HasWritten() {
+			return t, nil, nil
+		}
+		stored, isOutdated, checkErr := t.Notification.check(tx, now)
+		if checkErr != nil || !isOutdated {
+			return t, stored, checkErr
+		}
+		t, err = pop(tx, t)
+	}
+	return nil, nil, err
 }
 
 // ErrLeaseLost means that another worker has taken a task over.
@@ -229,16 +281,7 @@ func (b *Backlog) Renew(ctx context.Context, t *Task) error {
 	})
 }
 
-// Postpone releases a task that failed. The pause doubles each time, from a second to an hour.
-func (b *Backlog) Postpone(ctx context.Context, t *Task) error {
-	return b.changeLeased(ctx, t, func(tx record.Tx, t *Task, now int64) error {
-		pause := min(time.Second<<min(t.Failures, 12), time.Hour)
-		t.due, t.lease, t.Failures = now+pause.Microseconds(), 0, t.Failures+1
-		return t.put(tx)
-	})
-}
-
-// Finish deletes a task.
+// Finish deletes a task that has succeeded. Its step is then over for good.
 func (b *Backlog) Finish(ctx context.Context, t *Task) error {
 	return b.changeLeased(ctx, t, func(tx record.Tx, t *Task, _ int64) error {
 		_, err := pop(tx, t)

@@ -3,7 +3,6 @@ package purchase
 import (
 	"context"
 	"crypto/subtle"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -163,20 +162,12 @@ func (s session) process(ctx context.Context, body string) (subjects []grid.ID, 
 				subjects = append(subjects, p.Subject())
 			}
 		}
-		if errors.Is(err, purchase.ErrUnowned) {
-			s.dropUnowned(s.store, err)
-		} else if err != nil {
+		if err != nil {
 			return subjects, retryable(err)
 		}
 		owned = owned || allowed && p.User != grid.ID{}
 	}
 	return subjects, retryable(s.acknowledgeNotified(ctx, r, owned))
-}
-
-// dropUnowned reports purchase.ErrUnowned. A retry would take the room of paying players.
-func (s *Stores) dropUnowned(store purchase.Store, err error) {
-	s.count(store, func(x *Stats) { x.Abandoned++ })
-	s.warn(store, "recorded a store's notification, but dropped its callback", err)
 }
 
 // allowsNotification reports whether the purchase's environment is allowed for the player that the

@@ -83,13 +83,7 @@ func (s *Stores) recordCustom(ctx context.Context, all []purchase.Notification) 
 			return retryable(err)
 		}
 	}
-	for _, err := range failures {
-		if !errors.Is(err, purchase.ErrUnowned) {
-			return retryable(err)
-		}
-		s.dropUnowned(purchase.Custom, err)
-	}
-	return nil
+	return retryable(errors.Join(failures...))
 }
 
 // warnUnmatched logs a refund that takes nothing back, although its order was granted. Each one is

@@ -88,15 +88,15 @@ func (w *world) fill(subject grid.ID, n int) (empty func()) {
 	}
 }
 
-func TestOwnerlessTasksStayWithinHalf(t *testing.T) {
+func TestOwnerlessTasksTakeNoRoom(t *testing.T) {
 	w := newWorld(t)
-	p := purchase.Purchase{Subscription: true, Transaction: "1"}
-	const half = purchase.TasksMax / 16 / 2
-	w.fill(p.Subject(), half)
 	for i := range 50 {
 		w.apple("DID_RENEW", w.period(i+1))
 	}
-	w.waiting(purchase.Apple, half)
+	w.waiting(purchase.Apple, 0)
+	w.subscribe(purchase.Apple, w.period(50))
+	w.want(len(w.callbacks()), "50")
+	w.waiting(purchase.Apple, 0)
 }
 
 func TestRetriedReversalIsReported(t *testing.T) {

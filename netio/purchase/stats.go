@@ -14,7 +14,7 @@ type Stats struct {
 	Store                   purchase.Store
 	Receipts, Notifications Outcomes
 	AcknowledgeFailures     uint64
-	Retries, Abandoned      uint64 // failed attempts at stored work, and work that was given up
+	Retries, Abandoned      uint64 // failed attempts at stored work, and acknowledgements given up
 	Waiting                 int64  // the whole cluster's tasks
 }
 
@@ -64,11 +64,11 @@ func (s *Stores) Metrics(r *metrics.Registry) {
 		r.Counter("throng_iap_notifications_failed_total",
 			"Notifications that the store was asked to send again.", x.Notifications.Failed)
 		r.Gauge("throng_iap_notifications_waiting", "The cluster's stored notifications that wait "+
-			"for their store, player or callback.", x.Waiting)
+			"for their store, their callback or an operator.", x.Waiting)
 		r.Counter("throng_iap_notifications_retried_total",
 			"Failed attempts to confirm a stored notification or to run its callback.", x.Retries)
-		r.Counter("throng_iap_abandoned_total", "Notifications and acknowledgements that were "+
-			"given up after all their retries.", x.Abandoned)
+		r.Counter("throng_iap_abandoned_total",
+			"Acknowledgements that were given up after all their retries.", x.Abandoned)
 		r.Counter("throng_iap_acknowledgements_failed_total",
 			"Failed attempts to acknowledge a purchase to its store.", x.AcknowledgeFailures)
 	}

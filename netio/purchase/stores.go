@@ -9,7 +9,7 @@
 // request has a timeout, and an outage is a retryable UNAVAILABLE error.
 //
 // A notification is stored before it is answered. Workers then confirm it, record it and run its
-// callbacks, and retry each step through purchase.Backlog.
+// callbacks, and retry each stage through purchase.Backlog.
 package purchase
 
 import (
@@ -47,6 +47,7 @@ type Stores struct {
 	drain, close     context.CancelFunc
 	running          sync.WaitGroup
 	workers          chan struct{} // holds a value for each busy worker
+	unsettled        atomic.Int64
 
 	mu            sync.Mutex
 	stats         [purchase.Custom + 1]Stats

@@ -26,7 +26,8 @@ func (s *Stores) Run(ctx context.Context) {
 		if i%600 == 0 {
 			s.resumeAcknowledging(ctx)
 		}
-		if s.backlog.Queues() && s.hasEndpoints() {
+		// Tasks may remain from a store whose endpoint was removed.
+		if s.backlog.Queues() && (s.hasEndpoints() || i%60 == 0) {
 			if err := s.poll(ctx); err != nil && ctx.Err() == nil && i%60 == 0 {
 				s.log.Warn("failed to read the stores' waiting notifications", "error", err)
 			}
@@ -54,8 +55,23 @@ func (s *Stores) poll(ctx context.Context) error {
 		}
 		s.count(store, func(x *Stats) { x.Waiting = n })
 	}
-	return nil
+	unsettled, err := s.backlog.CountUnsettled(ctx)
+	if err == nil {
+		s.unsettled.Store(unsettled)
+	}
+	return err
 }
+
+// Unsettled returns how many of the cluster's notifications waited for an operator a second ago.
+func (s *Stores) Unsettled() int64 {
+	if s == nil {
+		return 0
+	}
+	return s.unsettled.Load()
+}
+
+// Start runs the due tasks of a subject without waiting for the next poll, or for their end.
+func (s *Stores) Start(ctx context.Context, subject grid.ID) { s.start(ctx, subject) }
 
 // Drain stops taking work from the backlog, and waits until the running tasks have finished or ctx
 // ends. Notifications and acknowledgements are still stored afterwards, for any node to handle.
@@ -148,8 +164,6 @@ func (s *Stores) work(subject grid.ID) {
 	}
 }
 
-var errNoOwner = errors.New("no player has validated the subscription")
-
 // runTask runs a task and keeps its lease alive meanwhile.
 func (s *Stores) runTask(t *purchase.Task) (queued []grid.ID, _ error) {
 	ctx, cancel := context.WithTimeout(s.closed, taskTime)
@@ -159,12 +173,14 @@ func (s *Stores) runTask(t *purchase.Task) (queued []grid.ID, _ error) {
 	if n == nil {
 		return s.session(t.Store, purchase.Credentials{}).process(ctx, t.Message)
 	}
-	if callback := s.callbacks(t.Store, n.Purchase.Subscription); callback == nil {
-		return nil, nil
-	} else if n.Purchase.User != (grid.ID{}) {
-		return nil, retryable(callback(ctx, n))
+	callback := s.callbacks(t.Store, n.Purchase.Subscription)
+	switch {
+	case callback != nil:
+		return nil, s.backlog.RunCallback(ctx, t, callback)
+	case t.Failures > 0 || t.HasWritten():
+		return nil, errors.New("the callback has started before, and its function is gone")
 	}
-	return nil, errNoOwner
+	return nil, nil
 }
 
 // keepLease renews a task's lease until ctx ends. It stops the task before another node can take it
@@ -190,29 +206,36 @@ func (s *Stores) keepLease(ctx context.Context, t *purchase.Task, stop func()) {
 
 // settle deletes or postpones a task that has run, and reports its failure.
 func (s *Stores) settle(t *purchase.Task, failure error) {
-	end, age := s.backlog.Finish, s.backlog.Services.Clock.Micros()-t.Since
-	switch {
-	case failure == nil:
-	case failure == errNoOwner: // routine for players who no longer open the game
-		s.log.Info("dropped a store's notification", append(about(t), "error", failure)...)
-	case fault.CodeOf(failure) != fault.Unavailable:
+	isMessage := t.Notification == nil
+	if isMessage && failure != nil && fault.CodeOf(failure) != fault.Unavailable {
 		s.count(t.Store, func(x *Stats) { x.Notifications.Refused++ })
 		s.log.Warn("refused a store's notification", append(about(t), "error", failure)...)
-	case age < purchase.TaskAgeMax.Microseconds():
-		end = s.backlog.Postpone
-		s.count(t.Store, func(x *Stats) { x.Retries++ })
-		s.warn(t.Store, "a store's notification failed, and will be retried", failure)
-	default:
-		s.count(t.Store, func(x *Stats) { x.Abandoned++ })
-		s.log.Error("gave up on a store's notification; correct the player's goods by hand",
-			append(about(t), "error", failure)...)
+		failure = nil
 	}
 	// Record the outcome even during Close, because otherwise the callback would run again.
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
 	defer cancel()
-	if err := end(ctx, t); err != nil {
-		s.warn(t.Store, "failed to record the outcome of a notification, which will repeat", err)
+	var err error
+	if failure == nil {
+		err = s.backlog.Finish(ctx, t)
+	} else {
+		err = s.postpone(ctx, t, failure)
 	}
+	if err != nil {
+		s.warn(t.Store, "failed to record the outcome of a notification, which will resume", err)
+	}
+}
+
+func (s *Stores) postpone(ctx context.Context, t *purchase.Task, failure error) error {
+	s.count(t.Store, func(x *Stats) { x.Retries++ })
+	isUnsettled, err := s.backlog.Postpone(ctx, t, failure)
+	if isUnsettled && err == nil {
+		s.log.Error("a store's notification is unsettled; see 'throng admin unsettled list'",
+			append(about(t), "error", failure)...)
+	} else {
+		s.warn(t.Store, "a store's notification failed, and will be retried", failure)
+	}
+	return err
 }
 
 // about returns the log attributes that identify a task.

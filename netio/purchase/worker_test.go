@@ -12,8 +12,11 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/record"
+	"github.com/thronggrid/throng/grid/script/job"
+	"github.com/thronggrid/throng/grid/wallet"
 	"github.com/thronggrid/throng/netio/purchase/storetest"
 )
 
@@ -49,20 +52,74 @@ func TestFailedCallbacksAreRetriedInOrder(t *testing.T) {
 	w.waiting(purchase.Apple, 0)
 }
 
-func TestGivingUpIsLoud(t *testing.T) {
+// pay makes the callback give the player a gem, and then return the given error.
+func (w *world) pay(result error) {
+	w.stores.Connect(w.backlog, func(purchase.Store, bool) purchase.Callback {
+		return func(ctx context.Context, n *purchase.Notification) error {
+			_, err := call.Do(ctx, job.WithHistory(w.client.Calls), grid.Caller{Server: true}, wallet.Update,
+				&wallet.UpdateRequest{Changes: []wallet.Change{{User: ann, Amounts: wallet.Amounts{"gems": 1}}}})
+			return errors.Join(err, w.callback(ctx, n), result)
+		}
+	})
+}
+
+// awaitUnsettled lets all attempts pass, and returns the name of the only unsettled task.
+func (w *world) awaitUnsettled() string {
+	w.Helper()
+	for range job.AttemptsMax {
+		w.skip(time.Minute)
+	}
+	all, _, err := w.backlog.Unsettled(w.Context(), nil, 10)
+	if len(all) != 1 || w.stores.Unsettled() != 1 {
+		w.Fatalf("%d tasks are listed, and %d counted: %v", len(all), w.stores.Unsettled(), err)
+	}
+	return all[0].Name()
+}
+
+func TestFailingCallbackPaysOnceAndWaitsForAnOperator(t *testing.T) {
 	w := newWorld(t)
 	w.subscribe(purchase.Apple, w.period(1))
-	w.during = func() error { return errors.New("the callback fails") }
+	w.pay(errors.New("the callback fails"))
 	w.apple("DID_RENEW", w.period(2))
-	w.apple("SUBSCRIBED", w.Transaction("ownerless", object{"expiresDate": days(1)}))
-	w.skip(purchase.TaskAgeMax - time.Second)
-	w.waiting(purchase.Apple, 2)
-	w.skip(24 * time.Hour)
+	w.apple("DID_RENEW", w.period(3))
+	name := w.awaitUnsettled()
+	w.restart()
+	w.pay(nil)
+	w.subscribe(purchase.Apple, w.period(3))
+	w.skip(100 * 24 * time.Hour)
+	w.want(len(w.callbacks()), fmt.Sprint(job.AttemptsMax))
+	_, err := w.backlog.Retry(t.Context(), name)
+	w.want(err, "<nil>")
+	w.skip(0)
+	if all := w.callbacks(); len(all) != 2 || all[0].Purchase.Expires >= all[1].Purchase.Expires {
+		t.Errorf("want the first renewal with its first argument, and then the second: %+v", all)
+	}
+	amounts, err := wallet.OfUser(t.Context(), w.backlog.Services.Records, ann)
+	w.want(fmt.Sprint(amounts["gems"], err), "2 <nil>")
 	w.waiting(purchase.Apple, 0)
-	s := w.stores.Stats()[purchase.Apple]
-	w.want([]uint64{s.Retries, s.Abandoned}, "[2 1]")
-	w.want(regexp.MustCompile(`level=ERROR msg="gave up.*`).FindString(w.logged), "RENEWED product=vip transaction=1 ")
-	w.want(w.logged, "transaction=ownerless")
+}
+
+func TestRepeatedDiscardSparesTheNextCallback(t *testing.T) {
+	w := newWorld(t)
+	w.subscribe(purchase.Apple, w.period(1))
+	w.pay(errors.New("the callback fails"))
+	w.apple("DID_RENEW", w.period(2))
+	w.apple("DID_RENEW", w.period(3))
+	name := w.awaitUnsettled()
+	_, err := w.backlog.Discard(t.Context(), name)
+	w.want(err, "<nil>")
+	w.skip(0)
+	w.awaitUnsettled()
+	_, err = w.backlog.Discard(t.Context(), name)
+	w.want(err, "no such")
+}
+
+func TestCallbackWaitsForItsPlayerWithoutLimit(t *testing.T) {
+	w := newWorld(t)
+	w.apple("DID_RENEW", w.period(2))
+	w.skip(400 * 24 * time.Hour)
+	w.subscribe(purchase.Apple, w.period(2))
+	w.told("RENEWED vip")
 }
 
 func TestStoreOutageIsRetried(t *testing.T) {
