@@ -20,3 +20,6 @@ func CreateMessage(id grid.ID, module string) []byte {
 }
 
 const TellData = tellData
+
+// AddUnsettled pretends that the node has more unsettled matches.
+func (h *Host) AddUnsettled(count int64) { h.unsettled.Add(count) }

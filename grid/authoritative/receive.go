@@ -193,6 +193,9 @@ func (h *Host) create(id grid.ID, q newMatch, done answer) (started bool, _ erro
 		return false, fault.New(fault.ResourceExhausted,
 			"the node has reached the limit of %d matches; add nodes", MatchesPerNodeMax)
 	}
+	if err := h.checkUnsettled(); err != nil {
+		return false, err
+	}
 	r := record{ID: id, Open: true, Module: q.Module,
 		host: h.Cluster.Self(), lobby: q.lobby}
 	return h.start(r, func(l *loop) error {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/session"
 )
 
@@ -17,7 +18,7 @@ import (
 //  1. Its last state is stored, so that no crash can continue the game or end it differently.
 //  2. Ended runs as a step (steps.go), on whichever node hosts the match.
 //  3. The match is closed: its players are dismissed, and only its record remains.
-//  4. If Ended has failed, it runs again from the last state. After EndedAttemptsMax failures, the
+//  4. If Ended has failed, it runs again from the last state. After job.AttemptsMax failures, the
 //     match is unsettled, and waits for an operator (unsettled.go).
 
 // Ender is a Handler that runs once more after its match has ended.
@@ -33,14 +34,7 @@ var endReasons = map[session.Cause]string{
 	session.Terminated: "terminated",
 }
 
-// EndedAttemptsMax is how often Ended runs before an operator must decide.
-const EndedAttemptsMax = 6
-
 const (
-	// endedDelay is the pause after the first failure of Ended. It doubles with each further one.
-	// The attempts thus span 31 seconds. Longer pauses would outlast a longer outage, but an
-	// operator would learn of a bug later.
-	endedDelay = time.Second
 	// closeAfter is how long the players' dismissal waits for Ended. That is usually enough for a
 	// game to find the prize in the wallet when the match closes.
 	closeAfter = time.Second
@@ -120,7 +114,7 @@ func (x *settler) settle() {
 	s := x.l.steps.current
 	closeNow := x.closeSoon()
 	defer closeNow()
-	for s.attempts < EndedAttemptsMax {
+	for s.attempts < job.AttemptsMax {
 		err := x.tryEnded(s)
 		if errors.Is(err, errNotOwner) {
 			return
@@ -130,8 +124,8 @@ func (x *settler) settle() {
 			_ = x.remove(&change{record: x.l.record})
 			return
 		}
-		isLast := s.attempts >= EndedAttemptsMax
-		if !isLast && !x.awaitOperator(s, endedDelay<<(s.attempts-1)) {
+		isLast := s.attempts >= job.AttemptsMax
+		if !isLast && !x.awaitOperator(s, job.PauseAfter(s.attempts)) {
 			return
 		}
 	}

@@ -10,16 +10,21 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 )
 
-// The limits of unsettled matches. Beyond them, a match is logged and discarded.
-const (
-	UnsettledPerNodeMax = 10_000             // unsettled matches on one node
-	UnsettledTimeMax    = 7 * 24 * time.Hour // how long a match stays unsettled
-)
+// UnsettledPerNodeMax is the number of unsettled matches at which a node refuses to create matches.
+// The matches that are already running may exceed it.
+const UnsettledPerNodeMax = 10_000
 
-// operatorTime is the least that an operator gets, as after a long stop or a jump of the clock.
-const operatorTime = 24 * time.Hour
+// checkUnsettled returns an error if the node is at UnsettledPerNodeMax.
+func (h *Host) checkUnsettled() error {
+	if h.unsettled.Load() < UnsettledPerNodeMax {
+		return nil
+	}
+	return fault.New(fault.ResourceExhausted, "the node has reached the limit of %d unsettled "+
+		"matches: an operator must retry or discard them with 'throng admin unsettled'",
+		UnsettledPerNodeMax)
+}
 
-// Unsettled describes a match whose Ended has failed EndedAttemptsMax times.
+// Unsettled describes a match whose Ended has failed job.AttemptsMax times.
 type Unsettled struct {
 	ID      grid.ID
 	Module  string
@@ -58,24 +63,17 @@ func askAfterEnd(ctx context.Context, hosts grid.Matches, id grid.ID, what byte)
 
 var errRunning = fault.New(fault.FailedPrecondition, "the match is still running")
 
-// keepUnsettled waits for an operator.
+// keepUnsettled waits for an operator, without a time limit.
 func (x *settler) keepUnsettled(s *step) {
 	l := x.l
-	count := l.host.unsettled.Add(1)
+	l.host.unsettled.Add(1)
 	defer l.host.unsettled.Add(-1)
 	l.code.dropHandler()
-	if count <= UnsettledPerNodeMax {
-		x.describeUnsettled(s)
-		l.log().Error("a match is unsettled, because its ended keeps failing; "+
-			"see 'throng admin match list --unsettled'", "error", s.failure)
-		age := time.Duration(max(l.host.Clock.Micros()-s.at, 0)) * time.Microsecond
-		if !x.awaitOperator(s, max(UnsettledTimeMax-age, operatorTime)) {
-			return
-		}
+	x.describeUnsettled(s)
+	l.log().Error("a match is unsettled, because its ended keeps failing; "+
+		"see 'throng admin unsettled list'", "error", s.failure)
+	for x.awaitOperator(s, 24*time.Hour) {
 	}
-	l.log().Error("an unsettled match is discarded, because it is too old or there are too many",
-		"error", s.failure)
-	_ = x.remove(&change{record: l.record})
 }
 
 func (x *settler) describeUnsettled(s *step) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/fault"
 )
 
 // neverSettles is a handler whose Ended always fails.
@@ -55,6 +56,28 @@ func TestRequestWaitsForAnUnsettledMatchThatMoves(t *testing.T) {
 		if err := authoritative.Discard(w.Context(), w.hosts[2], id); err != nil {
 			time.Sleep(time.Minute)
 			w.Errorf("Discard has failed with %q, and %d matches are unsettled", err, w.hosts[2].Stats().Unsettled)
+		}
+	})
+}
+
+func TestNodeAtItsLimitKeepsUnsettledMatchesAndRefusesNewOnes(t *testing.T) {
+	inWorld(t, func(w *world) {
+		id := w.unsettledMatch()
+		w.hosts[1].AddUnsettled(authoritative.UnsettledPerNodeMax - 1)
+		create := func() error {
+			id := w.hosts[1].Place(w.Context(), "saved")
+			_, err := w.hosts[1].Ask(w.Context(), id, authoritative.CreateMessage(id, "saved"))
+			return err
+		}
+		if err := create(); fault.CodeOf(err) != fault.ResourceExhausted {
+			w.Errorf("at the limit, a new match gets %v", err)
+		}
+		if err := authoritative.Discard(w.Context(), w.hosts[1], id); err != nil {
+			w.Fatal(err)
+		}
+		time.Sleep(time.Second)
+		if err := create(); err != nil {
+			w.Errorf("below the limit, a new match gets %v", err)
 		}
 	})
 }

@@ -21,6 +21,7 @@ const (
 // notLists names the routes that are not timed, because they do not read a list.
 var notLists = []string{
 	"cluster.hot", "shard.verify", "recovery.plan", "node.drain_plan", "match.state", "match.parts",
+	"unsettled.get",
 	"checkpoint.get", "player.find", "retention.preview", "period.plan"}
 
 // filters holds queries that are timed in addition to a route's unfiltered list. $name stands for

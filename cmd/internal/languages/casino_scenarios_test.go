@@ -138,11 +138,11 @@ var casinoScenarios = map[string]func(*casino){
 		c.must(authoritative.Discard(c.Context(), c.node.host, c.id))
 		c.wantSettled()
 	},
-	"an unsettled match expires": func(c *casino) {
+	"an unsettled match never expires": func(c *casino) {
 		c.breakEnded()
-		c.wait(authoritative.UnsettledTimeMax - time.Minute)
+		c.wait(8 * 24 * time.Hour)
 		c.equal(len(c.unsettled()), 1)
-		c.wait(time.Minute)
+		c.must(authoritative.Discard(c.Context(), c.node.host, c.id))
 		c.wantSettled()
 	},
 	"ended outlasts an outage, and players do not wait for it": func(c *casino) {

@@ -105,6 +105,7 @@ func (n *Node) adminEnv() route.Env {
 			n.calls, n.social, n.gates(), &n.services, n.retention,
 			game.MatchHosts{Hosts: n.services.Matches, Find: n.findMatches,
 				FindUnsettled: n.findUnsettled},
+			game.Workers{StartJobs: n.scripts.StartJobs, StartPurchase: n.stores.Start},
 			operatorView{n}, periodStore{n}, n.clock, game.FlushTouches(n.flushTouches),
 			&n.decisions,
 		},

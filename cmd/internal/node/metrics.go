@@ -46,6 +46,7 @@ func (n *Node) metrics(r *metrics.Registry) {
 	} {
 		c.Metrics(r)
 	}
+	n.unsettledMetrics(r)
 	n.secrets.metrics(r)
 	n.events.metrics(running)
 	disk.Stats{}.Metrics(running, "records") // zeros, if the record tables are not on this node

@@ -3,9 +3,12 @@ package node
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 
+	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/match"
+	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/netio/admin/game"
 	"github.com/thronggrid/throng/shard/cluster"
 )
@@ -42,17 +45,48 @@ func firstMatches(all []game.LiveMatch, limit int) []game.LiveMatch {
 	return all[:min(len(all), limit)]
 }
 
-// unsettledProblems is only a warning, because it is still safe to restart a node. The text has no
-// count, because the status shows it only once for all nodes.
-func (n *Node) unsettledProblems() []cluster.Problem {
-	if n.matches.Stats().Unsettled == 0 {
-		return nil
+// unsettledCount is the number of one owner's unsettled steps.
+type unsettledCount struct {
+	kind  string
+	count int
+}
+
+// countUnsettled counts this node's matches, and the whole cluster's jobs and purchases.
+func (n *Node) countUnsettled() []unsettledCount {
+	matches := 0
+	if n.matches != nil {
+		matches = n.matches.Stats().Unsettled
 	}
-	return []cluster.Problem{{
-		Check: "unsettled_matches",
-		Text:  "reports unsettled matches: their ended callback keeps failing",
-		Remedy: "see 'throng admin match list --unsettled', deploy a fix, " +
-			"and run 'throng admin match settle --all'",
-		Warning: true,
-	}}
+	return []unsettledCount{{"job", n.scripts.JobLoad().Unsettled}, {"match", matches},
+		{"purchase", int(n.stores.Unsettled())}}
+}
+
+func (n *Node) unsettledMetrics(r *metrics.Registry) {
+	for _, c := range n.countUnsettled() {
+		r.With("kind", c.kind).Gauge("throng_unsettled", "Work that keeps failing, and waits for "+
+			"an operator: this node's matches, and the cluster's jobs and purchases.", c.count)
+	}
+}
+
+// unsettledProblems returns only warnings, because it is still safe to restart a node. The texts
+// have no counts, because the status shows each only once for all nodes.
+func (n *Node) unsettledProblems() (all []cluster.Problem) {
+	add := func(text string) {
+		all = append(all, cluster.Problem{Check: "unsettled", Text: text, Warning: true,
+			Remedy: "see 'throng admin unsettled list', deploy a fix, " +
+				"and run 'throng admin unsettled retry --all'"})
+	}
+	hasSome := func(c unsettledCount) bool { return c.count > 0 }
+	if slices.ContainsFunc(n.countUnsettled(), hasSome) {
+		add("reports unsettled work: a job, purchase callback or match keeps failing")
+	}
+	load := n.scripts.JobLoad()
+	if len(load.Paused) > 0 {
+		add(fmt.Sprintf("reports that the schedule %q is paused, because %d of its jobs are "+
+			"unsettled", load.Paused[0], job.ScheduleUnsettledMax))
+	}
+	if load.Refusal() != nil {
+		add("refuses new tasks and turn-based matches, because the job queue is at a limit")
+	}
+	return all
 }

@@ -91,7 +91,7 @@ func endNamedMatch(c *route.Call, name string) error {
 		return err
 	}
 	return fault.New(fault.FailedPrecondition,
-		"the match has already ended, but is unsettled: use 'throng admin match settle'")
+		"the match has already ended, but is unsettled: see 'throng admin unsettled list'")
 }
 
 func endMatch(c *route.Call, name string) error {

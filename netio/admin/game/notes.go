@@ -76,6 +76,7 @@ func playerHistory(c *route.Call, q *PlayerPageRequest) (StaffActions, error) {
 var readScopes = map[string]route.Scope{
 	"player": route.PlayersRead, "message": route.SocialRead, "score": route.BoardsRead,
 	"tournament": route.BoardsRead, "explorer": route.FunctionsCall,
+	"unsettled": route.ModulesRead,
 }
 
 // mayRead reports whether the caller could read the data in an entry through other routes.

@@ -18,6 +18,7 @@ var Routes = slices.Concat(
 	playerRoutes, banRoutes, privacyRoutes, sessionRoutes, walletRoutes, storageRoutes,
 	friendRoutes, notificationRoutes, purchaseRoutes,
 	groupRoutes, memberRoutes, boardRoutes, scoreRoutes, channelRoutes, messageRoutes,
+	unsettledRoutes,
 	matchRoutes, partyRoutes, matchmakerRoutes, turnRoutes, reportRoutes, noteRoutes, giftRoutes,
 	maintenanceRoutes, damageRoutes, retentionRoutes, touchRoutes, route.List(ReviewRestores),
 	exposedRoutes(),

@@ -25,6 +25,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/staff"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/storage"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/support"
+	"github.com/thronggrid/throng/cmd/internal/cli/admin/unsettled"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/user"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/wallet"
 	"github.com/thronggrid/throng/cmd/internal/cli/admin/wipe"
@@ -64,7 +65,8 @@ func New(backups ...*cobra.Command) *cobra.Command {
 	cli.AddCommands(group, "Reshard a running cluster",
 		newReshard(), newWatch(), newPause(), newResume(), newCancel())
 	repairs := []*cobra.Command{
-		newCheckpoint(), damage.New(), period.New(), newRecover(), newRepairTime()}
+		newCheckpoint(), damage.New(), unsettled.New(), period.New(), newRecover(),
+		newRepairTime()}
 	cli.AddCommands(group, "Back up and recover", slices.Concat(backups, repairs)...)
 	exposed.AddCommands(group, gameHeading, admin.Routes)
 	return group

@@ -23,12 +23,15 @@ admin damage reverse --players
 admin gift send --everyone
 admin gift send --list
 admin match end --version
-admin match settle --all
 admin recovery send-reset --email
 admin storage delete --global
 admin storage delete --user
 admin storage put --global
 admin storage put --user
+admin unsettled discard --all
+admin unsettled discard --kind
+admin unsettled retry --all
+admin unsettled retry --kind
 admin user move-login --login
 `
 

@@ -120,13 +120,13 @@ func (o duels) awaitUnsettled(want ...duel) {
 		var got []string
 		for cursor, more := "", true; more; more = cursor != "" {
 			said, err := o.Nodes[0].Admin(o.Context(),
-				"match", "list", "--unsettled", "--limit", "1", "--cursor", cursor, "-o", "json")
+				"unsettled", "list", "--limit", "1", "--cursor", cursor, "-o", "json")
 			if err != nil {
 				return err
 			}
-			var page game.MatchList
+			var page game.UnsettledList
 			program.Must(o.T, json.Unmarshal(said, &page))
-			for _, m := range page.Matches {
+			for _, m := range page.Work {
 				got = append(got, m.ID)
 			}
 			cursor = page.Cursor
@@ -194,44 +194,44 @@ func TestOperatorSettlesMatches(t *testing.T) {
 	named, discarded, rest := all[0], all[1], all[2:]
 
 	stopped := o.start("stopped")
-	o.fails("throng admin match settle "+stopped.id, "is still running")
+	o.fails("throng admin unsettled retry "+stopped.id, "is still running")
 	o.run("throng admin match end "+stopped.id, "matches ended: 1")
 	o.awaitLedgers(stopped, "10 stopped", "5 stopped")
-	o.fails("throng admin match settle", "either match ids or --all")
-	o.fails("throng admin match list --unsettled --version 1", "cannot be combined")
+	o.fails("throng admin unsettled retry", "either ids or --all")
 
-	program.Eventually(t, "a match is unsettled", func() bool { return o.busyNode("throng_matches_unsettled") != nil })
+	const gauge = `throng_unsettled{kind="match"}`
+	program.Eventually(t, "a match is unsettled", func() bool { return o.busyNode(gauge) != nil })
 	o.awaitUnsettled(all...)
-	host := o.busyNode("throng_matches_unsettled")
+	host := o.busyNode(gauge)
 	host.Kill()
-	o.fails("throng admin match list --unsettled", "have not reported") // until the node counts as dead
+	o.fails("throng admin unsettled list", "have not reported") // until the node counts as dead
 	o.awaitUnsettled(all...)
 	program.Must(t, host.Rejoin(t.Context()))
 	o.awaitUnsettled(all...)
 
 	const escaped = `no prize\x1b[2J\n<b>for you`
-	o.run("throng admin match list --unsettled", named.id, "duel", "finished", escaped)
+	o.run("throng admin unsettled list", named.id, "duel", "finished", escaped)
 	o.run("throng admin match show "+named.id, escaped, `"seated":["`+named.players[0].User().String())
-	o.says(0, "unsettled_matches", "check")
-	o.run("throng admin status", "throng admin match list --unsettled")
-	o.fails("throng admin match end "+named.id, "use 'throng admin match settle'")
-	o.fails("throng admin match settle --all", escaped, "matches settled: 0")
-	o.fails("throng admin match settle --discard "+named.id+" "+stopped.id, "no such")
-	o.run("throng admin match settle --all --discard --dry-run", fmt.Sprint("would be discarded: ", len(all)))
+	o.says(0, "unsettled", "check")
+	o.run("throng admin status", "throng admin unsettled list")
+	o.fails("throng admin match end "+named.id, "see 'throng admin unsettled list'")
+	o.fails("throng admin unsettled retry --all", escaped, "settled: 0")
+	o.fails("throng admin unsettled discard "+named.id+" "+stopped.id, "no such")
+	o.run("throng admin unsettled discard --all --dry-run", fmt.Sprint("would be discarded: ", len(all)))
 	o.awaitUnsettled(all...)
 	o.awaitLedgers(named, "10 finished", "")
 
 	o.deployThrowingIf("false")
-	o.run("throng admin match settle "+named.id+" "+named.id, "matches settled: 1")
-	o.run("throng admin match settle --discard "+discarded.id, "matches discarded: 1")
-	o.run("throng admin match settle --all", fmt.Sprint("matches settled: ", len(rest)))
+	o.run("throng admin unsettled retry "+named.id+" "+named.id, "settled: 1")
+	o.run("throng admin unsettled discard "+discarded.id, "discarded: 1")
+	o.run("throng admin unsettled retry --all", fmt.Sprint("settled: ", len(rest)))
 	o.awaitUnsettled()
 	for _, d := range append(rest, named) {
 		o.awaitLedgers(d, "10 finished", "5 finished")
 	}
 	o.awaitLedgers(discarded, "10 finished", "")
-	o.run("throng admin audit --action match.settle", named.id)
-	o.run("throng admin audit --action match.discard", discarded.id)
+	o.run("throng admin audit --action unsettled.retry", named.id)
+	o.run("throng admin audit --action unsettled.discard", discarded.id)
 	if said, _ := o.shell(0, "throng admin status"); strings.Contains(said, "unsettled") {
 		t.Errorf("the warning remains: %s", said)
 	}

@@ -17,7 +17,7 @@ import (
 var notDecisions = strings.Fields(`
 	checkpoint. cluster. friend. gift. group. key. log_level. login. maintenance. match. me. message.
 	modules. node. note. notification. party. purchase. recovery. report. reshard. session. shard.
-	staff. time. wallet.
+	staff. time. unsettled. wallet.
 
 	account.ban account.display_name account.link account.logout account.move_login account.mute
 	account.rename account.shadow account.unlink

@@ -44,7 +44,7 @@ function Match() {
         <Page {...heading} badges={matchBadge(m)} actions={m.authoritative && !m.unsettled && <Signal id={id} />}>
           {m.unsettled ? (
             <SimpleGrid cols={{ base: 1, md: 2 }}>
-              <Panel title="Unsettled" description="Deploy a fix, and then run throng admin match settle.">
+              <Panel title="Unsettled" description="Deploy a fix, and then run throng admin unsettled retry.">
                 <Facts
                   items={{
                     Module: m.module,
