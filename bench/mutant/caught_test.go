@@ -71,6 +71,8 @@ var otherCatches = []catch{
 	{"stepidsexpire", sim, "TestLongOutageDuringAStep", `points for \d+ payments|in a ledger more often`},
 	{"stepsunlisted", sim, "TestLongOutageDuringAStep", `points for \d+ payments|in a ledger more often`},
 	{"endedforgets", sim, "TestSim", `For:prize .* in a ledger more often`},
+	{"jobgivesup", sim, "TestStepsPayOnce", `the job \d+ has paid`},
+	{"refundforgets", sim, "TestStepsPayOnce", `the refund \d+ has paid`},
 	{"endedgivesup", sim, "TestSim", `the stakes differ from the prizes`},
 	{"endedkeepsrecord", sim, "TestSim", `the records of \d+ tables remain`},
 	{"resumeactive", sim, "TestSim", `of version \d+ resumes with version`},

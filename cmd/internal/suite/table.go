@@ -270,5 +270,6 @@ var unraced = []string{
 	"TestBurstOfLongCalls",
 	// They repeat other tests with another database or other faults.
 	"TestCluster", "TestFeaturesOnADatabase", "TestAsOnCockroach", "TestStoreConformsBehindFaults",
+	"TestStepsPayOnce",
 	"TestCheckpointsUnderFaults", "TestSlowDisksElectLeaders", "TestOneWrongClockChangesNothing",
 }

@@ -164,6 +164,9 @@ func (n *node) open(l *life, o assembly.Options, err error) {
 		l.follower.start(n.w, l, at)
 		go n.supervise(l, at)
 		go n.match(l, at.LeadsSlot)
+		if n.w.payroll != nil {
+			n.w.payroll.startWorkers(l)
+		}
 		if n.w.retains {
 			n.retain(l, at)
 		}

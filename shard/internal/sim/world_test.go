@@ -51,6 +51,7 @@ type world struct {
 	fighters   []*fighter
 	arena      arena
 	casino     *casino
+	payroll    *payroll // nil unless the world has jobs and refunds
 	quiz       quizLog
 	owners     owners
 
@@ -269,6 +270,7 @@ func (w *world) live() {
 		w.background.Go(func() { w.sweep(uint64(30 + i)) })
 	}
 	busy.Go(w.casino.run)
+	busy.Go(w.payroll.run)
 	busy.Go(w.changeStatuses)
 	busy.Go(w.revokeTokens)
 	busy.Go(w.checkAges)
