@@ -353,11 +353,6 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "the game is closed past its announced end; open it, or announce a later end with --until"
-      - alert: ThrongJobFailed
-        expr: increase(throng_lua_jobs_failed_total{job="throng"}[15m]) > 0
-        labels: {severity: warning}
-        annotations:
-          summary: "a job failed on {{ $labels.instance }} and will not be retried; check the log"
       - alert: ThrongPurchasesAreRetried
         expr: increase(throng_iap_notifications_retried_total{job="throng"}[1h]) + increase(throng_iap_notifications_failed_total{job="throng"}[1h]) + increase(throng_iap_acknowledgements_failed_total{job="throng"}[1h]) > 0
         for: 2h
@@ -368,7 +363,7 @@ groups:
         expr: increase(throng_iap_abandoned_total{job="throng"}[1h]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} gave up on a purchase or refund from {{ $labels.store }}; its log names the purchase"
+          summary: "{{ $labels.instance }} gave up on acknowledging a purchase to {{ $labels.store }}; its log names the purchase"
       - alert: ThrongScriptsAreStopped
         expr: increase(throng_lua_stopped_total{job="throng"}[5m]) > 0
         for: 10m
@@ -380,8 +375,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "a match failed or was lost with its node; check the log of {{ $labels.instance }}"
-      - alert: ThrongMatchesUnsettled
-        expr: throng_matches_unsettled{job="throng"} > 0
+      - alert: ThrongUnsettled
+        expr: max by (kind) (throng_unsettled{job="throng"}) > 0
         labels: {severity: warning}
         annotations:
-          summary: "matches on {{ $labels.instance }} may not have paid their players, because their ended callback keeps failing; see https://github.com/thronggrid/throng/blob/main/docs/operate/bad-deploy.md#unsettled-matches"
+          summary: "players may not have been paid, because a {{ $labels.kind }} keeps failing; see https://github.com/thronggrid/throng/blob/main/docs/operate/bad-deploy.md#unsettled-work"

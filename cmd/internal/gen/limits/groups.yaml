@@ -180,7 +180,12 @@ groups:
       - {limit: netio/admin/develop.LogTextBytesMax, hit: "the console shows it truncated"}
       - {limit: grid/script/module.ReasonBytesMax, bounds: "the error message of a node that cannot load the modules", hit: "it is truncated"}
       - {limit: grid/script/module.StagedMax, bounds: "how long an unfinished reload blocks other reloads if its node fails"}
-      - {limit: grid/script/job.WaitingMax, hit: "further ones are dropped"}
+      - {limit: grid/script/job.WaitingMax, bounds: "jobs in the queue", hit: "new tasks and turn-based matches get RESOURCE_EXHAUSTED"}
+      - {limit: grid/script/job.UnsettledMax, bounds: "unsettled jobs", hit: "new tasks and turn-based matches get RESOURCE_EXHAUSTED"}
+      - {limit: grid/script/job.QueueBytesMax, hit: "new tasks and turn-based matches get RESOURCE_EXHAUSTED"}
+      - {limit: grid/script/job.AttemptsMax, bounds: "runs of a failing job, purchase callback or ended", hit: "it is unsettled, and waits for an operator"}
+      - {limit: grid/script/job.ScheduleUnsettledMax, bounds: "unsettled jobs of one schedule", hit: "the schedule pauses"}
+      - {limit: grid/script/job.DataBytesMax, bounds: "the data of a match's task", hit: "an error in the match"}
       - {limit: grid/script/job.SchedulesMax, hit: "the node does not start, or the reload is refused"}
       - {limit: grid/script/job.NameBytesMax, bounds: "the name of a schedule", hit: an error in the module}
       - {limit: grid/script/job.HistoryBytesMax, bounds: "the data recorded so that a job can resume: its writes, and its reads before the last write", hit: an error in the job}
@@ -250,7 +255,8 @@ groups:
       - {limit: netio/purchase.BodyBytesMax, hit: UNAVAILABLE}
       - {limit: netio/purchase.RequestsMax, hit: UNAVAILABLE}
       - {limit: grid/purchase.TasksMax, hit: "the store gets status 500 and retries"}
-      - {limit: grid/purchase.TaskAgeMax, hit: "the notification is dropped and logged"}
+      - {limit: grid/purchase.MessageAttemptsMax, bounds: "attempts to confirm a notification with its store, over three days", hit: "it is unsettled, and waits for an operator"}
+      - {limit: grid/purchase.HistoryBytesMax, bounds: "a callback's writes, and its reads before the last write", hit: an error in the callback}
       - {limit: netio/purchase.WorkersMax, hit: "the notification is stored and handled later"}
       - {limit: netio/purchase.AcknowledgementsMax, hit: "the acknowledgement is stored and sent later"}
 
@@ -378,9 +384,7 @@ groups:
       - {limit: grid/authoritative.CallersPerUserMax, bounds: "one user's clients whose calls a match remembers", hit: "the least recently used one is forgotten"}
       - {limit: grid/authoritative.CallersMax, bounds: "all clients whose calls a match remembers", hit: "the least recently used one is forgotten"}
       - {limit: grid/authoritative.AnswersBytesMax, bounds: "the answers that a match keeps for repeated calls", hit: "the oldest are dropped; such a call is not run again, and fails with an unknown outcome"}
-      - {limit: grid/authoritative.EndedAttemptsMax, bounds: "runs of a match's failing ended callback", hit: "the match is unsettled, and waits for an operator"}
-      - {limit: grid/authoritative.UnsettledPerNodeMax, bounds: "unsettled matches per node", hit: "further ones are logged and discarded"}
-      - {limit: grid/authoritative.UnsettledTimeMax, bounds: "how long a match stays unsettled", hit: "it is logged and discarded"}
+      - {limit: grid/authoritative.UnsettledPerNodeMax, bounds: "unsettled matches per node", hit: "creating a match fails with RESOURCE_EXHAUSTED"}
       - {limit: grid/authoritative.MatchesPerSlotMax, bounds: "matches per slot", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/authoritative.MatchesPerNodeMax, bounds: "matches per node, checked when a match is created", hit: RESOURCE_EXHAUSTED}
 

@@ -43,7 +43,6 @@ func TestGuaranteesMatchConstants(t *testing.T) {
 		{"grid/matchmaker.UnconfirmedMax", minute, "delivered for up to # minutes"},
 		{"grid/record/commit.period", 60e6, "first result** for # minutes"},
 		{"grid/record/commit.OutcomeBytesMax", kib, "result exceeds # KiB"},
-		{"grid/purchase.TaskAgeMax", 24 * time.Hour, "for # days"},
 		{"grid/notification.BackendKeptMax", 1, "newest # notifications from the game"},
 		{"grid/notification.KeptMax", 1, "newest # from other players and the newest # broadcasts"},
 		{"grid/account.ReservedFor", minute, "reserves the name for # minute"},
