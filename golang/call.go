@@ -15,6 +15,7 @@ import (
 	"github.com/heroiclabs/nakama-common/runtime"
 
 	gonk "github.com/thronggrid/throng/golang/nk"
+	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/callback"
 	"github.com/thronggrid/throng/grid/script/job"
@@ -84,7 +85,7 @@ func (v vm) Run(ctx context.Context, sc *script.Call) ([]nk.Value, error) {
 	c.Call, c.ctx, c.log = sc, m.newContext(own, sc.Origin()), m.env.Load().log.of(k)
 	c.nk = m.nk
 	if job.Recorded(ctx) {
-		c.nk = m.nk.InStep(c.ctx)
+		c.nk = m.nk.InStep(gonk.JobStep{Context: c.ctx})
 	}
 	err := guard(func() (err error) {
 		c.value, err = f.run(c)

@@ -13,6 +13,7 @@ import (
 	"github.com/heroiclabs/nakama-common/runtime"
 
 	"github.com/thronggrid/throng/grid/authoritative"
+	"github.com/thronggrid/throng/grid/named"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/nk"
 )
@@ -28,6 +29,9 @@ const (
 //
 // The state is saved as JSON, so its types must not have unexported fields. A field with the tag
 // `json:"-"` is not saved; Restore can rebuild it.
+//
+// The callbacks' writes apply once, even if a crash repeats them. For that, they must depend
+// only on the state, their arguments, Match.Nakama, Match.Rand and Match.Elapsed.
 type Definition[State any] struct {
 	// State returns the first state.
 	State func(params map[string]any) *State
@@ -41,15 +45,17 @@ type Definition[State any] struct {
 	Away   func(*Match[State], *Player)
 	Back   func(*Match[State], *Player)
 
-	// Ended runs after every ending, and again after an error or a panic. Its writes apply once if
-	// they use Match.Context. The reason is "finished", "empty", "failed", "stopped" or
-	// "terminated".
+	// Ended runs after every ending, and again after an error or a panic. The reason is "finished",
+	// "empty", "failed", "stopped" or "terminated".
 	Ended func(m *Match[State], reason string) error
 	// Messages has a function for each name that players can send or call. Its error goes to the
 	// sender, and Match.Answer sets a call's result.
 	Messages map[string]func(*Match[State], *Player, Message) error
 	// Timers has the functions that Match.After can run. The Message holds the timer's data.
 	Timers map[string]func(*Match[State], Message)
+	// Tasks has the functions that Match.Task can run. Their writes apply once, and they run again
+	// after an error or a panic. The Message holds the task's data.
+	Tasks  map[string]func(ctx Context, log Logger, db *sql.DB, nk Nakama, data Message) error
 	Tick   func(m *Match[State], seconds float64)
 	Signal func(m *Match[State], data string) string
 
@@ -61,8 +67,8 @@ type Definition[State any] struct {
 	TickRate      int  // 20 by default
 	ShareRate     int  // by default the tick rate, or about 20 from a tick rate of 40
 	ShareDecimals *int // nil means no rounding
-	// Durable saves the state before players see its effects. The callbacks' writes apply once if
-	// they use Match.Context, and depend only on the state, Match.Rand and Match.Elapsed.
+	// Durable saves the state before players see its effects. It also undoes a message, Accept or
+	// Join that fails before it has written.
 	Durable bool
 	// Checkpoint is how often the state is saved: a second by default, or never if it is negative.
 	Checkpoint time.Duration
@@ -73,6 +79,8 @@ type Definition[State any] struct {
 	// EmptyTime is how long the match stays open without players. If it is nil, only a match with
 	// a code waits, for ten minutes and until it has had two players.
 	EmptyTime *time.Duration
+
+	hasUnsavedFields bool // which Restore must rebuild
 }
 
 // Serve registers a match that players can find and create with play.
@@ -94,8 +102,35 @@ func register[State any](
 		return fmt.Errorf("the definition of the match %q: %w", name, err)
 	}
 	options.rules.Offered = offered
+	for task, run := range d.Tasks {
+		if err := registerTask(i, name, task, run); err != nil {
+			return err
+		}
+	}
 	return i.RegisterMatch(name, func(Context, Logger, *sql.DB, Nakama) (runtime.Match, error) {
 		return &definedMatch[State]{definition: d, matchOptions: options}, nil
+	})
+}
+
+func registerTask(
+	i runtime.Initializer, handler, task string,
+	run func(Context, Logger, *sql.DB, Nakama, Message) error,
+) error {
+	own, is := i.(*initializer)
+	if !is {
+		return errors.New("a match with tasks needs the initializer that InitModule has received")
+	}
+	k := nk.TaskKey(handler, task)
+	return own.register(k.Mode, k.Name, run, func(c *call) (any, error) {
+		encoded, err := named.EncodeJSON(task, []byte(c.Args[0].(nk.JSON)))
+		if err != nil {
+			return nil, err
+		}
+		data, err := named.Parse(encoded)
+		if err != nil {
+			return nil, err
+		}
+		return nil, run(c.ctx, c.log, c.db, c.nk, data)
 	})
 }
 
@@ -112,7 +147,10 @@ func (d *Definition[State]) check() error {
 	if d.EmptyTime != nil && *d.EmptyTime < 0 {
 		return errors.New("EmptyTime must not be negative")
 	}
-	return checkSaved(reflect.TypeFor[State](), map[reflect.Type]bool{})
+	walk := stateWalk{seen: map[reflect.Type]bool{}}
+	err := walk.checkSaved(reflect.TypeFor[State]())
+	d.hasUnsavedFields = walk.hasUnsavedFields
+	return err
 }
 
 func (d *Definition[State]) options() (o matchOptions, _ error) {
@@ -151,27 +189,34 @@ func (d *Definition[State]) options() (o matchOptions, _ error) {
 	return o, cmp.Or(errs[:]...)
 }
 
+// stateWalk visits the types in a match's state.
+type stateWalk struct {
+	seen             map[reflect.Type]bool
+	hasUnsavedFields bool
+}
+
 // checkSaved returns an error if encoding/json would silently leave out a field of the type.
-func checkSaved(t reflect.Type, seen map[reflect.Type]bool) error {
+func (w *stateWalk) checkSaved(t reflect.Type) error {
 	pointer := reflect.PointerTo(t)
 	encodesItself := pointer.Implements(reflect.TypeFor[json.Marshaler]()) ||
 		pointer.Implements(reflect.TypeFor[encoding.TextMarshaler]())
-	if seen[t] || encodesItself {
+	if w.seen[t] || encodesItself {
 		return nil
 	}
-	seen[t] = true
+	w.seen[t] = true
 	switch t.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
-		return checkSaved(t.Elem(), seen)
+		return w.checkSaved(t.Elem())
 	case reflect.Struct:
-		return checkSavedFields(t, seen)
+		return w.checkSavedFields(t)
 	}
 	return nil
 }
 
-func checkSavedFields(t reflect.Type, seen map[reflect.Type]bool) error {
+func (w *stateWalk) checkSavedFields(t reflect.Type) error {
 	for f := range t.Fields() {
 		if f.Tag.Get("json") == "-" {
+			w.hasUnsavedFields = true
 			continue
 		}
 		isEmbeddedStruct := f.Anonymous && f.Type.Kind() == reflect.Struct
@@ -179,7 +224,7 @@ func checkSavedFields(t reflect.Type, seen map[reflect.Type]bool) error {
 			return fmt.Errorf("the field %v.%s would not be saved: export it, or tag it "+
 				"with `json:\"-\"`", t, f.Name)
 		}
-		if err := checkSaved(f.Type, seen); err != nil {
+		if err := w.checkSaved(f.Type); err != nil {
 			return err
 		}
 	}

@@ -13,6 +13,22 @@ import (
 // definedGame implements defined.Game and defined.Inputs.
 type definedGame[State any] struct{ *definedMatch[State] }
 
+func (g definedGame[State]) Save() []byte {
+	saved, _ := g.handler.Save() // the next checkpoint reports the error
+	return saved
+}
+
+func (g definedGame[State]) GoBackTo(saved []byte) {
+	_, state := splitSaved(saved)
+	_, err := g.load(state)
+	must(err)
+	if restore := g.definition.Restore; restore != nil && g.definition.hasUnsavedFields {
+		restore(&g.match)
+	}
+}
+
+func (g definedGame[State]) Flush() { g.dispatcher.begin() }
+
 func (definedGame[State]) SetTime(int64) {} // Match.Elapsed reads it from the rules
 
 func (g definedGame[State]) PutPlayer(p defined.Player) {

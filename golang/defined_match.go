@@ -1,6 +1,7 @@
 package golang
 
 import (
+	"cmp"
 	"database/sql"
 	"encoding/json"
 	"errors"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/authoritative/defined"
+	"github.com/thronggrid/throng/grid/script/dice"
 )
 
 // definedMatch binds package defined to a Definition. It is an ordinary runtime.Match, and is its
@@ -24,6 +26,7 @@ type definedMatch[State any] struct {
 
 	match     Match[State]
 	rules     *defined.Match
+	dice      dice.Source
 	players   map[string]*Player
 	timerData map[int][]byte // named messages, by defined.Timer.ID
 	applicant applicant
@@ -40,7 +43,7 @@ type applicant struct {
 // attachable is a definedMatch of any state.
 type attachable interface {
 	attach(*handler) matchOptions
-	surround(*authoritative.Step) (undo func())
+	surround(*authoritative.Surroundings)
 	ended(reason string) error
 }
 
@@ -48,40 +51,46 @@ func (x *definedMatch[State]) attach(h *handler) matchOptions {
 	x.handler = h
 	x.dispatcher = &h.dispatcher
 	x.match = Match[State]{ID: h.ctx.id, Context: h.ctx, Log: h.log, DB: h.module.db,
-		Nakama: h.module.nk, Rand: rand.New(unseeded{}), run: x}
+		Nakama: h.module.nk, Rand: rand.New(&x.dice), run: x}
 	x.players = map[string]*Player{}
 	x.timerData = map[int][]byte{}
 	return x.matchOptions
 }
 
-// unseeded is the global source of package rand.
-type unseeded struct{}
-
-func (unseeded) Uint64() uint64 { return rand.Uint64() }
-
-// surround gives the match a step's context and random numbers.
-func (x *definedMatch[State]) surround(step *authoritative.Step) (undo func()) {
-	before := x.match
-	x.match.Context = stepContext{step.Context, before.Context}
-	x.match.Rand = rand.New(rand.NewChaCha8(step.Seed))
-	return func() {
-		x.match.Context = before.Context
-		x.match.Rand = before.Rand
+// surround gives the match a callback's context and random numbers, until it is called with nil.
+func (x *definedMatch[State]) surround(around *authoritative.Surroundings) {
+	h := x.handler
+	if around == nil {
+		x.dice.Use(nil)
+		x.match.Context = h.ctx
+		x.match.Nakama = h.module.nk
+		return
 	}
+	x.dice.Use(around)
+	x.match.Context = callbackContext{around, &h.ctx}
+	x.match.Nakama = h.module.nk.InStep(around)
 }
 
-// stepContext is a step's context, with the values of the match's.
-type stepContext struct {
-	Context
-	match Context
+// callbackContext is a callback's context, with the values of the match's.
+type callbackContext struct {
+	*authoritative.Surroundings
+	match *matchContext
 }
 
-func (c stepContext) Value(key any) any {
-	if v := c.Context.Value(key); v != nil {
+func (c callbackContext) Value(key any) any {
+	if v := c.Surroundings.Value(key); v != nil {
 		return v
 	}
 	return c.match.Value(key)
 }
+
+// Done and Err follow the match, unless the callback is a step, which can also be interrupted.
+func (c callbackContext) Done() <-chan struct{} {
+	c.NoteOutsideCall() // the only sign of an SQL statement or an HTTP request
+	return cmp.Or(c.Surroundings.Done(), c.match.Done())
+}
+
+func (c callbackContext) Err() error { return cmp.Or(c.Surroundings.Err(), c.match.Err()) }
 
 func (x *definedMatch[State]) ended(reason string) error {
 	return x.definition.Ended(&x.match, x.rules.Conclude(reason))
@@ -92,8 +101,13 @@ func (x *definedMatch[State]) host() authoritative.Dispatcher {
 }
 
 func (x *definedMatch[State]) open(s defined.State) {
-	log := x.handler.module.env.Load().Host.Log.With("match", x.match.ID)
-	x.rules = defined.New(defined.Options{Game: definedGame[State]{x}, Log: log, Host: x.host()}, s)
+	host := x.handler.module.env.Load().Host
+	o := defined.Options{Game: definedGame[State]{x}, Host: x.host(), Room: host.JobRoom,
+		Log: host.Log.With("match", x.match.ID)}
+	if x.definition.Durable {
+		o.Undoable = definedGame[State]{x}
+	}
+	x.rules = defined.New(o, s)
 	for p := range x.rules.Players {
 		x.players[p.User] = new(gamePlayer(p))
 	}
@@ -241,23 +255,32 @@ func (x *definedMatch[State]) MatchSave(any) ([]byte, error) {
 		savedDefinedMatch[State]{x.rules.Save(), x.timerData, x.applicant, x.match.State})
 }
 
-func (x *definedMatch[State]) MatchRestore(
-	_ Context, _ Logger, _ *sql.DB, _ Nakama, text []byte, _ []runtime.Presence,
-) (any, error) {
+// load replaces the game's state with a result of MatchSave, and returns the state of the rules.
+func (x *definedMatch[State]) load(text []byte) (defined.State, error) {
 	var saved savedDefinedMatch[State]
 	if err := json.Unmarshal(text, &saved); err != nil {
-		return nil, err
+		return defined.State{}, err
 	}
 	if saved.TimerData == nil {
-		return nil, errors.New("the match was saved by a handler that is not a Definition")
+		return defined.State{},
+			errors.New("the match was saved by a handler that is not a Definition")
 	}
 	x.timerData = saved.TimerData
 	x.applicant = saved.Applicant
 	x.match.State = saved.State
-	x.open(saved.Rules)
+	return saved.Rules, nil
+}
+
+func (x *definedMatch[State]) MatchRestore(
+	_ Context, _ Logger, _ *sql.DB, _ Nakama, text []byte, _ []runtime.Presence,
+) (any, error) {
+	rules, err := x.load(text)
+	if err != nil {
+		return nil, err
+	}
+	x.open(rules)
 	if restore := x.definition.Restore; restore != nil {
 		restore(&x.match)
 	}
-	x.rules.Restored()
 	return x, nil // if Restore has ended the match, the next callback says so
 }

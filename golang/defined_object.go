@@ -34,7 +34,7 @@ type Match[State any] struct {
 	Log     Logger
 	DB      *sql.DB
 	Nakama  Nakama
-	// Rand gives the same numbers again if Ended or a durable match's callback is repeated.
+	// Rand gives the same numbers again if a callback is repeated after a crash.
 	Rand *rand.Rand
 
 	run *definedMatch[State]
@@ -106,6 +106,19 @@ func (m *Match[State]) Cancel(timer string) {
 	for _, id := range m.run.rules.Cancel(timer) {
 		delete(m.run.timerData, id)
 	}
+}
+
+// Task runs one of the tasks once, outside the tick, as soon as the current state has been saved.
+// The data is encoded like a message's.
+func (m *Match[State]) Task(task string, data any) {
+	if m.run.definition.Tasks[task] == nil {
+		panic(fmt.Errorf("the match has no task %q", task))
+	}
+	encoded, err := named.Encode(task, data)
+	must(err)
+	message, err := named.Parse(encoded)
+	must(err)
+	must(m.run.rules.Task(task, message.JSON()))
 }
 
 // Lock admits no new players, or admits them again.

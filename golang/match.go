@@ -157,10 +157,8 @@ func (h *handler) failure(step string, err error) error {
 func (h *handler) enter(step string, f func(m *Module) any) error {
 	h.dispatcher.begin()
 	defer h.dispatcher.end()
-	if repeatable := authoritative.StepOf(h.dispatcher.to); repeatable != nil {
-		undo := h.match.(attachable).surround(repeatable)
-		defer undo()
-	}
+	h.surround()
+	defer h.unsurround()
 	var state any
 	err := guard(func() error {
 		state = f(h.module)
@@ -173,6 +171,19 @@ func (h *handler) enter(step string, f func(m *Module) any) error {
 	}
 	h.state = state
 	return nil
+}
+
+// surround gives a defined match the surroundings of the callback that begins.
+func (h *handler) surround() {
+	if defined, is := h.match.(attachable); is {
+		defined.surround(h.dispatcher.to.Surroundings())
+	}
+}
+
+func (h *handler) unsurround() {
+	if defined, is := h.match.(attachable); is {
+		defined.surround(nil)
+	}
 }
 
 // Close implements io.Closer. The host calls it when the match has ended or moved.

@@ -95,14 +95,22 @@ func (h *handler) Save() (saved []byte, err error) {
 	return b.Bytes(), nil
 }
 
+// splitSaved returns the two parts of a result of Save.
+func splitSaved(saved []byte) (head, state []byte) {
+	head, state, _ = bytes.Cut(saved, []byte("\n"))
+	return head, state
+}
+
 func (h *handler) Restore(_ int64, s authoritative.Settings, saved []byte) error {
 	var head savedMatch
-	line, saved, _ := bytes.Cut(saved, []byte("\n"))
+	line, saved := splitSaved(saved)
 	movable, is := h.match.(Movable)
 	if !is || json.Unmarshal(line, &head) != nil {
 		return script.MatchError(h.name, "this build cannot restore the match")
 	}
 	h.configure(s)
+	h.surround()
+	defer h.unsurround()
 	err := guard(func() (err error) {
 		m := h.module
 		h.state, err = movable.MatchRestore(h.ctx, h.log, m.db, m.nk, bytes.Clone(saved),

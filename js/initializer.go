@@ -84,6 +84,11 @@ func (s *startup) registerMatch(c nk.Call) {
 			c.ArgError(2, callback+" not found or not a function")
 		}
 	}
+	if tasks, has := object.Get(tasksField).(*goja.Object); has {
+		for _, task := range tasks.Keys() {
+			s.register(nk.TaskKey(name, task), s.binding.Wrap(tasks.Get(task)))
+		}
+	}
 	s.functions[nk.Key{Mode: matchObject, Name: name}] = binding.Unwrap(handler)
 	if s.live {
 		s.matches[name] = options
@@ -101,6 +106,8 @@ const (
 	mistakeField    = "throngMistake" // set instead, if the definition is invalid
 	endedField      = "throngEnded"
 	ownLoopField    = "throngLoop"
+	resumeField     = "throngResume"
+	tasksField      = "throngTasks"
 )
 
 var definitionNames = nk.DefinitionNames{EmptySeconds: "emptySeconds", MatchBy: "matchBy",

@@ -90,13 +90,16 @@ func (r *interpreter) OpenMatch(
 	if err != nil {
 		return nil, script.MatchError(name, "loading it: %v", err)
 	}
-	h := &matchHandler{vm: v, name: name, limits: r.Limits, matchOptions: recorded.matches[name],
+	h := &matchHandler{vm: v, name: name, matchOptions: recorded.matches[name],
+		limits:     script.MatchLimits(r.Limits, authoritative.RateMax),
 		ctx:        v.context(script.Origin{Caller: &grid.Caller{Server: true}, Mode: "match"}),
 		dispatcher: v.binding.Dispatcher(), players: make(map[grid.SessionID]playerIDs)}
 	h.this, v.logField = h.callback(matchObject), [2]string{"match", match.Name(id)}
 	v.set(h.ctx, "matchId", match.Name(id))
 	v.set(h.ctx, "matchNode", match.Node)
-	v.Module().AttachMatch(name, id, d, v.binding.Wrap(h.ctx), h.writePlain)
+	v.Module().AttachMatch(name, id, d, nk.MatchBinding{Context: v.binding.Wrap(h.ctx),
+		Write: h.writePlain, Save: func(nk.Call) ([]byte, error) { return h.encode() },
+		Load: h.decodeState})
 	if h.defined {
 		_ = h.dispatcher.Set(definedMember, v.binding.Lazy(nk.JavaScriptDefined))
 	}
@@ -116,10 +119,10 @@ func (h *matchHandler) callback(name string) goja.Value {
 // ErrOver if the match has ended.
 func (h *matchHandler) enter(step string, f func()) error {
 	ctx := context.Background()
-	if repeatable := h.Module().Step(); repeatable != nil {
-		ctx = repeatable.Context
-		h.seedRandom(repeatable.Seed)
-		defer h.unseedRandom()
+	if around := h.Module().Surroundings(); around != nil {
+		ctx = around
+		h.dice.Use(around)
+		defer h.dice.Use(nil)
 	}
 	if err := h.run(ctx, h.limits, f); err != nil {
 		if e := err.(*script.Error); len(e.Trace) > 1 { // log the trace, which clients must not see
@@ -223,20 +226,34 @@ func (h *matchHandler) Save() (saved []byte, err error) {
 		if h.Module().HasDefinedMatch() {
 			h.binding.Call("save", nk.SaveDefinedMatch)
 		}
-		all, added := h.Runtime.NewObject(), h.Runtime.NewObject()
-		for _, name := range h.ctx.Keys() {
-			if !slices.Contains(serverFields, name) {
-				h.set(added, name, h.ctx.Get(name))
-			}
-		}
-		h.set(all, "state", h.state)
-		h.set(all, "ctx", added)
-		saved, err = h.Codec.Save(all, authoritative.StateBytesMax)
+		saved, err = h.encode()
 	})
 	if err = cmp.Or(failed, err); err != nil {
 		return nil, script.MatchError(h.name, "the state of the match cannot be saved: %v", err)
 	}
 	return saved, nil
+}
+
+// encode must run inside the sandbox.
+func (h *matchHandler) encode() ([]byte, error) {
+	all, added := h.Runtime.NewObject(), h.Runtime.NewObject()
+	for _, name := range h.ctx.Keys() {
+		if !slices.Contains(serverFields, name) {
+			h.set(added, name, h.ctx.Get(name))
+		}
+	}
+	h.set(all, "state", h.state)
+	h.set(all, "ctx", added)
+	return h.Codec.Save(all, authoritative.StateBytesMax)
+}
+
+// decodeState returns a copy of the state in a result of encode.
+func (h *matchHandler) decodeState(_ nk.Call, saved []byte) (nk.Value, error) {
+	all, err := h.Codec.Restore(saved)
+	if err != nil {
+		return nk.Value{}, err
+	}
+	return h.binding.Wrap(all).Table.Field("state"), nil
 }
 
 func (h *matchHandler) Restore(tick int64, s authoritative.Settings, saved []byte) error {
@@ -317,7 +334,14 @@ func (h *matchHandler) Away(tick int64, who []authoritative.Player, away bool) e
 }
 
 func (h *matchHandler) Loop(tick int64, inputs []authoritative.Input) error {
-	return h.enter(matchLoop, func() { h.invoke(matchLoop, h.ctx, tick, h.messages(inputs)) })
+	return h.enter(matchLoop, func() {
+		h.invoke(matchLoop, h.ctx, tick, h.messages(inputs))
+		for h.Module().IsTickPaused() { // a message's promise has now settled, if it can
+			resume := h.this.(*goja.Object).Get(resumeField)
+			h.keepState(matchLoop, h.call(resume, h.this, h.ctx, h.logger, h.nk, h.dispatcher,
+				h.Runtime.ToValue(tick), h.state))
+		}
+	})
 }
 
 func (h *matchHandler) Signal(tick int64, data string) (answer string, err error) {

@@ -29,6 +29,8 @@ type room struct {
 	sent     string // the last broadcast
 }
 
+func (*room) Surroundings() *authoritative.Surroundings { return nil }
+
 func (r *room) Broadcast(e match.DataEvent, _ []grid.SessionID) { r.sent = string(e.Data) }
 func (r *room) Kick(grid.SessionID)                             {}
 func (r *room) SetLabel(string)                                 {}

@@ -68,7 +68,7 @@ func (s *startup) initModule() {
 	})
 	s.binding.Intercept = s.intercept
 	defer func() {
-		s.Runtime.SetRandSource(rand.Float64)
+		s.Runtime.SetRandSource(rand.New(&s.dice).Float64)
 		s.Runtime.SetTimeSource(module.Now)
 		s.binding.Intercept = nil
 	}()

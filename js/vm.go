@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"maps"
 	"reflect"
 	"slices"
@@ -13,6 +12,7 @@ import (
 	"github.com/dop251/goja"
 
 	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/grid/script/dice"
 	"github.com/thronggrid/throng/grid/script/hook"
 	"github.com/thronggrid/throng/grid/script/limit"
 	"github.com/thronggrid/throng/grid/script/nk"
@@ -30,7 +30,7 @@ type vm struct {
 	nk, logger, env *goja.Object
 	functions       map[nk.Key]goja.Value // the registered handlers
 	roots           goja.Value            // cached result of rootValues
-	random          io.Reader             // for the global "crypto"
+	dice            dice.Source           // for Math.random and the global "crypto"
 
 	watch    *globalsWatch // detects changed globals; only in a pool's first VM
 	silent   bool          // suppress logging while repeating startup code
@@ -82,8 +82,8 @@ func (v *vm) Run(ctx context.Context, c *script.Call) (results []nk.Value, err e
 	}
 	v.Restart(ctx, c.Limits)
 	if step := v.Module().Job; step != nil {
-		v.seedRandom(step.Seed)
-		defer v.unseedRandom()
+		v.dice.Use((*dice.Fixed)(&step.Seed))
+		defer v.dice.Use(nil)
 	}
 	err = v.run(ctx, c.Limits, func() {
 		args := append(make([]goja.Value, 0, 5),

@@ -1,7 +1,6 @@
 package js
 
 import (
-	cryptorand "crypto/rand"
 	"encoding/binary"
 	"io"
 	"math/rand/v2"
@@ -17,45 +16,27 @@ const randomBytesMax = 65536
 
 // defineWebGlobals defines the globals of browsers and Node.js that need the server's help.
 func (v *vm) defineWebGlobals() {
-	v.random = cryptorand.Reader
+	v.Runtime.SetRandSource(rand.New(&v.dice).Float64)
 	crypto := v.Runtime.NewObject()
 	v.method(crypto, "getRandomValues", v.getRandomValues)
 	v.method(crypto, "randomUUID", func(goja.FunctionCall) goja.Value {
 		var id uuid.UUID
-		_, _ = io.ReadFull(v.random, id[:]) // never fails
-		id[6] = id[6]&0x0f | 4<<4           // set the UUID version to 4
-		id[8] = id[8]&0x3f | 0x80           // set the standard UUID variant bits
+		_, _ = io.ReadFull(&v.dice, id[:]) // never fails
+		id[6] = id[6]&0x0f | 4<<4          // set the UUID version to 4
+		id[8] = id[8]&0x3f | 0x80          // set the standard UUID variant bits
 		return v.Runtime.ToValue(id.String())
 	})
 	// The origin is the same in every VM, so that a saved time stays valid on another node.
 	performance := v.Runtime.NewObject()
 	v.set(performance, "timeOrigin", 0)
 	v.method(performance, "now", func(goja.FunctionCall) goja.Value {
-		now := time.Now()
-		if step := v.Module().Step(); step != nil {
-			now = step.Now
-		} else if step := v.Module().Job; step != nil {
-			now = step.Now
-		}
+		now := v.Module().TimeOn(time.Now)
 		return v.Runtime.ToValue(float64(now.UnixMicro()) / 1000)
 	})
 	global := v.Runtime.GlobalObject()
 	v.set(global, "crypto", crypto)
 	v.set(global, "performance", performance)
 	v.method(global, "structuredClone", v.StructuredClone)
-}
-
-// seedRandom makes Math.random and crypto repeatable, until unseedRandom. They stay unpredictable
-// without the seed.
-func (v *vm) seedRandom(seed [32]byte) {
-	source := rand.NewChaCha8(seed)
-	v.random = source
-	v.Runtime.SetRandSource(rand.New(source).Float64)
-}
-
-func (v *vm) unseedRandom() {
-	v.random = cryptorand.Reader
-	v.Runtime.SetRandSource(rand.Float64)
 }
 
 func (v *vm) getRandomValues(c goja.FunctionCall) goja.Value {
@@ -69,7 +50,7 @@ func (v *vm) getRandomValues(c goja.FunctionCall) goja.Value {
 		v.throw("crypto.getRandomValues fills at most %d bytes, not %d", randomBytesMax, size)
 	}
 	v.Spend(1 + size/16)
-	_ = binary.Read(v.random, binary.LittleEndian, integers) // never fails
+	_ = binary.Read(&v.dice, binary.LittleEndian, integers) // never fails
 	return array
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/purchase"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/nk"
+	binding "github.com/thronggrid/throng/lua/nk"
 	"github.com/thronggrid/throng/lua/sandbox"
 )
 
@@ -56,6 +57,7 @@ func (r *interpreter) load() (*instance, error) {
 	if _, err := s.Run(context.Background(), limits, s.NewFunction(once.retry), 0); err != nil {
 		return nil, script.Explain(r.modules.errorOf(err))
 	}
+	r.registerTasks(s)
 	for k := range r.handlers {
 		if s.functions[k] == nil {
 			return nil, fmt.Errorf("the modules did not register %s %s again", k.Mode, k.Name)
@@ -68,6 +70,21 @@ func (r *interpreter) load() (*instance, error) {
 	return &instance{environment: s.environment, rules: rules, schedules: s.module.Schedules,
 		indexes: s.module.Indexes, stores: s.module.PurchaseProviders,
 		shared: s.Share(variablesFactor * r.Limits.Bytes)}, nil
+}
+
+// registerTasks registers the tasks of the loaded modules that define_match has made.
+func (r *interpreter) registerTasks(s *state) {
+	for _, name := range r.modules.names {
+		module, isTable := s.loaded.RawGetString(name).(*glua.LTable)
+		if !isTable {
+			continue
+		}
+		if tasks, has := module.RawGetString(tasksField).(*glua.LTable); has {
+			tasks.ForEach(func(task, f glua.LValue) {
+				s.module.Register(nk.TaskKey(name, task.String()), binding.Wrap(f))
+			})
+		}
+	}
 }
 
 // readRules returns the rules of the loaded modules that are match handlers.

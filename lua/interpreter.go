@@ -10,6 +10,7 @@ import (
 	glua "github.com/yuin/gopher-lua"
 
 	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/grid/script/dice"
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/lua/internal/compile"
 	binding "github.com/thronggrid/throng/lua/nk"
@@ -92,8 +93,8 @@ func (s vm) Run(ctx context.Context, c *script.Call) ([]nk.Value, error) {
 		results = 2
 	}
 	if step := s.module.Job; step != nil {
-		s.Freeze(step.Now, step.Seed)
-		defer s.Thaw()
+		s.Dice.Use((*dice.Fixed)(&step.Seed))
+		defer s.Dice.Use(nil)
 	}
 	all, err := s.State.Run(ctx, c.Limits, s.functions[c.Key], results, args...)
 	s.origin = script.Origin{}

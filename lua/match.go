@@ -33,6 +33,7 @@ const (
 	definedField = "throng_defined" // the game's definition
 	endedField   = "throng_ended"
 	ownLoopField = "throng_loop"
+	tasksField   = "throng_tasks"
 )
 
 // matchHandler implements authoritative.Handler. Each match loads its module into its own Lua
@@ -91,8 +92,9 @@ func writeValue(w *share.Writer, v nk.Value) { value.Share(w, binding.Unwrap(v))
 func (r *interpreter) OpenMatch(
 	module string, id grid.ID, d authoritative.Dispatcher,
 ) (authoritative.Handler, error) {
-	h := &matchHandler{state: r.newEnvironment(true), limits: r.Limits,
-		id: id, name: module, senders: make(map[grid.SessionID]*glua.LTable)}
+	h := &matchHandler{state: r.newEnvironment(true), id: id, name: module,
+		limits:  script.MatchLimits(r.Limits, authoritative.RateMax),
+		senders: make(map[grid.SessionID]*glua.LTable)}
 	h.OwnLane()
 	libraries := h.roots()
 	all, err := h.Run(context.Background(), h.limits, h.GetGlobal("require"), 1,
@@ -115,7 +117,9 @@ func (r *interpreter) OpenMatch(
 	maps.DeleteFunc(made, func(name string, _ glua.LValue) bool { return libraries[name] != nil })
 	h.code, h.module.Loaded = value.CodeOf(made), true
 	h.context = h.contextFor(&grid.Caller{Server: true})
-	h.module.AttachMatch(module, id, d, binding.Wrap(h.context), writeValue)
+	h.module.AttachMatch(module, id, d, nk.MatchBinding{Context: binding.Wrap(h.context),
+		Write: writeValue, Save: func(nk.Call) ([]byte, error) { return h.encode() },
+		Load: h.decode})
 	h.dispatcher = h.tableOf(nk.DispatcherFunctions)
 	if h.loaded.RawGetString(libraryName) != glua.LNil {
 		h.dispatcher.RawSetString(definedMember, h.tableOf(nk.DefinedFunctions))
@@ -206,10 +210,10 @@ func (h *matchHandler) call(
 	}
 	h.args = append(append(h.args[:0], of, h.dispatcher, glua.LNumber(tick), h.kept), more...)
 	ctx := context.Background()
-	if step := h.module.Step(); step != nil {
-		ctx = step.Context
-		h.Freeze(step.Now, step.Seed)
-		defer h.Thaw()
+	if around := h.module.Surroundings(); around != nil {
+		ctx = around
+		h.Dice.Use(around)
+		defer h.Dice.Use(nil)
 	}
 	all, err := h.Run(ctx, h.limits, h.functions.RawGetString(name), 1+results, h.args...)
 	clear(h.args)
@@ -271,11 +275,24 @@ func (h *matchHandler) Save() ([]byte, error) {
 			return nil, h.failed("saving it", err)
 		}
 	}
-	saved, err := h.code.Save(nil, h.kept, authoritative.StateBytesMax)
+	saved, err := h.encode()
 	if err != nil {
 		return nil, h.wrong("the state of the match cannot be saved: %v", err)
 	}
 	return saved, nil
+}
+
+func (h *matchHandler) encode() ([]byte, error) {
+	return h.code.Save(nil, h.kept, authoritative.StateBytesMax)
+}
+
+// decode returns a copy of the state in a result of encode. It must run inside the sandbox.
+func (h *matchHandler) decode(_ nk.Call, saved []byte) (nk.Value, error) {
+	state, err := h.code.Load(h.G.CurrentThread, saved)
+	if err != nil {
+		return nk.Value{}, err
+	}
+	return binding.Wrap(state), nil
 }
 
 // StateJSON returns the match state as JSON, for a game's tests and the admin API.

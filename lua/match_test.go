@@ -32,6 +32,8 @@ type dispatched struct {
 	authoritative.Dispatcher // nil, for the methods that the tests do not call
 }
 
+func (*dispatched) Surroundings() *authoritative.Surroundings { return nil }
+
 func (d *dispatched) Broadcast(e match.DataEvent, to []grid.SessionID) {
 	fmt.Fprintf(d, "%d %s from %d to %v %v; ", e.OpCode, e.Data, e.Session, to, to == nil)
 }

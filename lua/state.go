@@ -33,6 +33,7 @@ type state struct {
 // bind attaches a sandboxed Lua state to the environment's modules.
 func (e *environment) bind(box *sandbox.State) *state {
 	s := &state{State: box, environment: e, module: binding.New(box, e.interpreter.Host)}
+	s.Now = s.module.Now
 	s.module.Context = func() any { return s.context() }
 	return s
 }

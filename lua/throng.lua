@@ -8,10 +8,12 @@ local SHARE_RATE = 20 -- for matches that tick at least twice as often
 local FIELDS = {
   state = "function", restore = "function", accept = "function", join = "function", leave = "function",
   away = "function", back = "function", tick = "function", signal = "function", share = "function",
-  share_with = "function", messages = "table", timers = "table", tick_rate = "number", max_players = "number",
+  share_with = "function", messages = "table", timers = "table", tasks = "table",
+  tick_rate = "number", max_players = "number",
   share_rate = "number", share_decimals = "number", checkpoint_seconds = "number", ended = "function",
   durable = "boolean", empty_seconds = "number", match_by = "table", max_spectators = "number", on_deploy = "string",
 }
+local TABLES_OF_FUNCTIONS = {messages = true, timers = true, tasks = true}
 local NONE = {}
 
 local running -- the one match of this Lua state: {definition, match, dispatcher, tick_rate}
@@ -49,6 +51,13 @@ end
 
 function Match:cancel(name)
   for _, id in ipairs(rules.cancel(name)) do self._.timer_data[id] = nil end
+end
+
+function Match.task(_, name, data)
+  if not (running.definition.tasks or NONE)[name] then
+    error("match:task needs the name of one of the tasks, not " .. tostring(name), 2)
+  end
+  rules.task(name, data)
 end
 
 function Match.lock(_, locked) running.dispatcher.match_lock(locked ~= false) end
@@ -149,6 +158,11 @@ end
 
 function game.tick() call_if_defined("tick", 1 / running.tick_rate) end
 
+function game.back_to(earlier)
+  for key in pairs(running.match) do running.match[key] = nil end
+  for key, value in pairs(earlier) do running.match[key] = value end
+end
+
 function game.save(state)
   local saved = running.match._
   saved.ended, saved.empty = state.ended, state.empty
@@ -171,7 +185,7 @@ local function open()
   end
   for id, seat in pairs(saved.seats) do seat.away = (match.players[id] or NONE).away end
   rules = running.dispatcher.throng_rules
-  rules.open(game, saved)
+  rules.open(game, saved, running.definition.durable == true)
   match.code = rules.code()
 end
 
@@ -216,8 +230,9 @@ local function mistake_in(definition)
     elseif type(value) ~= FIELDS[key] and not (key == "checkpoint_seconds" and value == false) then
       return key .. " must be a " .. FIELDS[key]
     end
-    for name, handler in pairs((key == "messages" or key == "timers") and value or NONE) do
+    for name, handler in pairs(TABLES_OF_FUNCTIONS[key] and value or NONE) do
       if type(handler) ~= "function" then return key .. "." .. tostring(name) .. " must be a function" end
+      if key == "tasks" and type(name) ~= "string" then return "each of the tasks needs a name" end
     end
   end
 end
@@ -231,11 +246,6 @@ end
 local function attempt(presence, options)
   running.match._.applicant = {id = presence.user_id, options = options}
   return rules.attempt(presence)
-end
-
-local function restore()
-  call_if_defined("restore")
-  rules.restored()
 end
 
 local function signal(data)
@@ -262,8 +272,13 @@ function M.define_match(definition)
   end
   local loop = callback(function(inputs) rules.tick(inputs) end)
   local shares = definition.share or definition.share_with
+  local tasks = {}
+  for name, task in pairs(definition.tasks or NONE) do
+    tasks[name] = function(_, data) task(nk, data) end
+  end
   return {
     throng_defined = definition,
+    throng_tasks = tasks,
     throng_ended = function(context, dispatcher, _, match, reason)
       attach(context, dispatcher, match)
       definition.ended(match, rules.conclude(reason))
@@ -275,7 +290,7 @@ function M.define_match(definition)
     match_init = function(context, params)
       return new_match(context.match_id, definition.state(params or {})), tick_rate, ""
     end,
-    match_restore = callback(restore),
+    match_restore = callback(function() call_if_defined("restore") end),
     match_join_attempt = callback(attempt),
     match_join = callback(function(presences) rules.join(presences) end),
     match_leave = callback(function(presences) rules.leave(presences) end),

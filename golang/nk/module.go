@@ -43,7 +43,7 @@ type Game interface {
 type Module struct {
 	game Game
 	node *atomic.Pointer[attached]
-	step context.Context // see InStep; may be nil
+	step Step // may be nil
 }
 
 type attached struct {
@@ -56,9 +56,26 @@ var _ runtime.NakamaModule = (*Module)(nil)
 // New returns the Module for a game.
 func New(game Game) *Module { return &Module{game: game, node: new(atomic.Pointer[attached])} }
 
-// InStep returns a Module whose calls belong to a step, whatever context they are given. That ends
-// when job.Recorded becomes false for the step's context.
-func (m *Module) InStep(step context.Context) *Module { return &Module{m.game, m.node, step} }
+// Step is a step to which calls can belong.
+type Step interface {
+	// Bind returns the context for a call, and a function that must follow the call.
+	Bind(context.Context) (_ context.Context, release func())
+}
+
+// InStep returns a Module whose calls belong to a step while that runs, whatever context they are
+// given.
+func (m *Module) InStep(step Step) *Module { return &Module{m.game, m.node, step} }
+
+// JobStep is the Step of a function that has been given a context for which job.Recorded is true.
+type JobStep struct{ Context context.Context }
+
+// Bind implements Step.
+func (s JobStep) Bind(ctx context.Context) (_ context.Context, release func()) {
+	if job.Recorded(s.Context) && !job.Recorded(ctx) {
+		ctx = s.Context
+	}
+	return ctx, func() {}
+}
 
 // Attach makes later calls use the given node.
 func (m *Module) Attach(n Node) { m.node.Store(&attached{n, backend.NewAPI(&n.Host.Node, nil)}) }
@@ -75,10 +92,11 @@ const callTimeout = 30 * time.Second
 // A call is one call of a Module's method.
 type call struct {
 	*attached
-	api    backend.API // the node's, with the calling function
-	game   Game
-	ctx    context.Context
-	cancel context.CancelFunc
+	api     backend.API // the node's, with the calling function
+	game    Game
+	ctx     context.Context
+	cancel  context.CancelFunc
+	release func() // nil outside a step
 	// missing, if set, replaces a NotFound error.
 	missing error
 	// stripes is the number of stripes of a board that the call creates, or 0 for the default.
@@ -90,8 +108,8 @@ func (m *Module) begin(ctx context.Context) *call {
 	if ctx == nil {
 		ctx = context.Background()
 	}
-	if m.step != nil && job.Recorded(m.step) && !job.Recorded(ctx) {
-		ctx = m.step
+	if m.step != nil {
+		ctx, c.release = m.step.Bind(ctx)
 	}
 	if c.attached != nil {
 		c.api = c.attached.api
@@ -110,6 +128,9 @@ type failure struct{ error }
 // end must be deferred. It stores the call's failure, if any.
 func (c *call) end(err *error) {
 	c.cancel()
+	if c.release != nil {
+		c.release()
+	}
 	switch cause := recover().(type) {
 	case nil:
 	case failure:

@@ -23,7 +23,7 @@ func TestStepWritesOnceWithAnyContext(t *testing.T) {
 	for range 2 {
 		err := runner.Run(t.Context(), journal, 1, func(step context.Context) error {
 			coin := map[string]int64{"coins": 1}
-			_, _, err := m.InStep(step).WalletUpdate(context.Background(), user.String(), coin, nil, true)
+			_, _, err := m.InStep(JobStep{step}).WalletUpdate(context.Background(), user.String(), coin, nil, true)
 			return err
 		})
 		slottest.Must(t, err)

@@ -21,7 +21,7 @@ func (c *call) changesOf(updates []*runtime.WalletUpdate, ledger bool) []wallet.
 			Amounts: (*u).Changeset, Metadata: objectOf((*u).Metadata)}
 	})
 	if !ledger {
-		backend.SkipLedger(c.ctx, changes)
+		c.api.SkipLedger(c.ctx, changes)
 	}
 	return changes
 }

@@ -1,11 +1,8 @@
 package authoritative
 
 import (
-	"errors"
 	"fmt"
 
-	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
 )
@@ -37,12 +34,13 @@ func (l *loop) deliver(c callback) (answer string) {
 		return ""
 	}
 	l.keeper.unsaved = true // first, so that a durable match holds what the handler sends
-	if l.rules.Durable {
+	if l.steps.exist() {
 		answer, l.endErr = l.steps.begin(c)
+		l.noteStep()
 	} else {
-		answer, l.endErr = l.invoke(&c)
+		answer, l.endErr = l.invoke(&c, l.tick)
+		l.noteChange()
 	}
-	l.noteChange()
 	l.finishCalls(c.inputs)
 	l.vacancy.check()
 	return answer
@@ -50,6 +48,12 @@ func (l *loop) deliver(c callback) (answer string) {
 
 // noteChange records that the handler may change its state, or may have done so.
 func (l *loop) noteChange() {
+	l.steps.earlier.close()
+	l.noteStep()
+}
+
+// noteStep is like noteChange, for a change that the earlier steps account for.
+func (l *loop) noteStep() {
 	l.steps.stateIsOld = true
 	l.keeper.unsaved = true
 	l.sharing.unshared = true
@@ -57,36 +61,28 @@ func (l *loop) noteChange() {
 
 func (l *loop) finishCalls(inputs []Input) {
 	if l.rules.Answers {
-		l.calls.finish(inputs, l.hasFailed())
+		isUnfinished := l.steps.current != nil
+		l.calls.finish(inputs, l.hasFailed() || isUnfinished)
 	}
 }
 
-func (l *loop) signal(data string) ([]byte, error) {
-	answer := l.deliver(callback{kind: signalCallback, text: data})
-	if l.endErr != nil && !errors.Is(l.endErr, ErrOver) {
-		return nil, fault.New(fault.FailedPrecondition, "the match has failed: %s",
-			fault.Of(l.endErr).Message)
-	}
-	return []byte(answer), checkSize("an answer", len(answer), grid.DataBytesCeiling)
-}
-
-func (l *loop) invoke(c *callback) (answer string, err error) {
+func (l *loop) invoke(c *callback, tick int64) (answer string, err error) {
 	switch c.kind {
 	case tickCallback:
 		clear(l.calls.outcomes) // of an interrupted run
-		err = l.handler.Loop(l.tick, c.inputs)
+		err = l.handler.Loop(tick, c.inputs)
 	case joinCallback:
-		err = l.handler.Join(l.tick, c.players)
+		err = l.handler.Join(tick, c.players)
 	case leaveCallback:
-		err = l.handler.Leave(l.tick, c.leavers)
+		err = l.handler.Leave(tick, c.leavers)
 	case awayCallback, backCallback:
 		if h, is := l.handler.(AwayHandler); is {
-			err = h.Away(l.tick, c.players, c.kind == awayCallback)
+			err = h.Away(tick, c.players, c.kind == awayCallback)
 		}
 	case signalCallback:
-		answer, err = l.handler.Signal(l.tick, c.text)
+		answer, err = l.handler.Signal(tick, c.text)
 	case endedCallback:
-		err = l.handler.(Ender).Ended(l.tick, c.text)
+		err = l.handler.(Ender).Ended(tick, c.text)
 	default:
 		err = fmt.Errorf("the checkpoint has a callback of the unknown kind %d", c.kind)
 	}

@@ -185,15 +185,15 @@ func (p *pastCall) size() int {
 }
 
 // finish keeps and queues the outcomes of the calls among a tick's inputs.
-func (x *calls) finish(inputs []Input, hasFailed bool) {
+func (x *calls) finish(inputs []Input, isCutShort bool) {
 	for i := range inputs {
 		in := &inputs[i]
 		if in.OpCode != named.OpCall {
 			continue
 		}
 		outcome, isAnswered := x.outcomes[i]
-		if !isAnswered && hasFailed {
-			continue // the client learns that the match has failed
+		if !isAnswered && isCutShort {
+			continue // the client learns that the match has ended or moved
 		}
 		if !isAnswered {
 			outcome = pendingOutcome

@@ -149,6 +149,7 @@ func (c *code) closeHandler() {
 	closeHandler(c.l.handler)
 	c.l.handler = nil
 	c.l.ticker.idle = nil
+	c.l.steps.interrupter.release()
 }
 
 // dropHandler frees the handler and its code.
@@ -170,7 +171,8 @@ func (c *code) followDeploy() {
 	}
 	active := old.Active()
 	handler, idle := l.handler, l.ticker.idle
-	undo := l.prepareUndo()
+	point := l.undoPoint()
+	point.roster = l.roster.Clone()
 	l.output.isTrial = true
 	err := guard(c.restoreWithActive)
 	l.output.isTrial = false
@@ -186,7 +188,7 @@ func (c *code) followDeploy() {
 	}
 	l.handler = handler
 	l.ticker.idle = idle
-	undo()
+	l.undo(point)
 	stuck := *old
 	stuck.Refused = active
 	stuck.Refusal = shorten(fault.Of(err).Message)
@@ -218,7 +220,7 @@ func (c *code) restoreWithActive() error {
 	if shares(handler) != l.sharing.isOn() { // the players have learned that when they joined
 		return errors.New("only one of the two versions shares its state")
 	}
-	if err := handler.Restore(l.tick, l.settings(), state); err != nil {
+	if err := l.steps.restoreHandler(handler, state); err != nil {
 		return err
 	}
 	return l.sharing.try() // it fails first if Restore has not converted the state

@@ -338,6 +338,12 @@ func appendKeyedChange(b []byte, r keyedChange) []byte {
 	if r.change.isClosed {
 		n = 14
 	}
+	if r.change.taskList.lastTask != 0 {
+		n = 15
+	}
+	if len(r.change.taskList.tasks) > 0 {
+		n = 16
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.key)
 	b = r.change.record.Entry.Append(b)
@@ -372,6 +378,15 @@ func appendKeyedChange(b []byte, r keyedChange) []byte {
 	}
 	if n > 13 {
 		b = pack.AppendBool(b, r.change.isClosed)
+	}
+	if n > 14 {
+		b = pack.AppendUint(b, r.change.taskList.lastTask)
+	}
+	if n > 15 {
+		b = pack.AppendArray(b, len(r.change.taskList.tasks))
+		for i3 := range r.change.taskList.tasks {
+			b = r.change.taskList.tasks[i3].append(b)
+		}
 	}
 	return b
 }
@@ -427,6 +442,23 @@ func decodeKeyedChange(in *pack.Cursor) (r keyedChange, err error) {
 							if more >= 1 {
 								more -= 1
 								r.change.isClosed = in.Bool()
+								if more >= 1 {
+									more -= 1
+									r.change.taskList.lastTask = in.Uint()
+									if more >= 1 {
+										more -= 1
+										count3 := in.Array()
+										var list3 []task
+										for range count3 {
+											var e3 task
+											if e3, err = readTask(in); err != nil {
+												return r, err
+											}
+											list3 = append(list3, e3)
+										}
+										r.change.taskList.tasks = list3
+									}
+								}
 							}
 						}
 					}
@@ -753,6 +785,18 @@ func (r *savedMatch) append(b []byte) []byte {
 	if len(r.messages) > 0 {
 		n = 25
 	}
+	if len(r.earlier) > 0 {
+		n = 26
+	}
+	if len(r.signals) > 0 {
+		n = 27
+	}
+	if r.taskList.lastTask != 0 {
+		n = 28
+	}
+	if len(r.taskList.tasks) > 0 {
+		n = 29
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendInt(b, r.tick)
 	b = pack.AppendString(b, r.label)
@@ -844,65 +888,67 @@ func (r *savedMatch) append(b []byte) []byte {
 	}
 	if n > 20 {
 		if r.step != nil {
-			b = pack.AppendArray(b, 11)
-			b = pack.AppendUint(b, uint64((*r.step).callback.kind))
-			b = pack.AppendArray(b, len((*r.step).callback.players))
-			for i9 := range (*r.step).callback.players {
-				b = (*r.step).callback.players[i9].append(b)
-			}
-			b = pack.AppendArray(b, len((*r.step).callback.leavers))
-			for i10 := range (*r.step).callback.leavers {
-				b = pack.AppendArray(b, 5)
-				b = grid.AppendSession(b, (*r.step).callback.leavers[i10].Player.Session)
-				b = pack.AppendBytes(b, (*r.step).callback.leavers[i10].Player.User[:])
-				b = pack.AppendString(b, (*r.step).callback.leavers[i10].Player.Username)
-				b = pack.AppendBool(b, (*r.step).callback.leavers[i10].Disconnected)
-				b = pack.AppendBool(b, (*r.step).callback.leavers[i10].Replaced)
-			}
-			b = appendInputs(b, (*r.step).callback.inputs)
-			b = pack.AppendString(b, (*r.step).callback.text)
-			b = pack.AppendBytes(b, (*r.step).id[:])
-			b = pack.AppendBytes(b, (*r.step).seed)
-			b = pack.AppendInt(b, (*r.step).at)
-			b = pack.AppendInt(b, (*r.step).passed)
-			b = pack.AppendInt(b, int64((*r.step).attempts))
-			b = pack.AppendString(b, (*r.step).failure)
+			b = (*r.step).append(b)
 		} else {
 			b = pack.AppendNil(b)
 		}
 	}
 	if n > 21 {
 		b = pack.AppendArray(b, len(r.visitors))
-		for i11 := range r.visitors {
-			b = pack.AppendBytes(b, r.visitors[i11][:])
+		for i9 := range r.visitors {
+			b = pack.AppendBytes(b, r.visitors[i9][:])
 		}
 	}
 	if n > 22 {
 		b = pack.AppendArray(b, len(r.held))
-		for i12 := range r.held {
+		for i10 := range r.held {
 			b = pack.AppendArray(b, 2)
-			b = pack.AppendBytes(b, r.held[i12].user[:])
-			b = grid.AppendSession(b, r.held[i12].lost)
+			b = pack.AppendBytes(b, r.held[i10].user[:])
+			b = grid.AppendSession(b, r.held[i10].lost)
 		}
 	}
 	if n > 23 {
 		b = pack.AppendArray(b, len(r.inputs))
-		for i13 := range r.inputs {
+		for i11 := range r.inputs {
 			b = pack.AppendArray(b, 3)
-			b = pack.AppendBytes(b, r.inputs[i13].event)
-			b = pack.AppendInt(b, r.inputs[i13].at)
-			b = pack.AppendUint(b, uint64(r.inputs[i13].from))
+			b = pack.AppendBytes(b, r.inputs[i11].event)
+			b = pack.AppendInt(b, r.inputs[i11].at)
+			b = pack.AppendUint(b, uint64(r.inputs[i11].from))
 		}
 	}
 	if n > 24 {
 		b = pack.AppendArray(b, len(r.messages))
-		for i14 := range r.messages {
+		for i12 := range r.messages {
 			b = pack.AppendArray(b, 2)
-			b = pack.AppendBytes(b, r.messages[i14].event)
-			b = pack.AppendArray(b, len(r.messages[i14].to))
-			for i15 := range r.messages[i14].to {
-				b = grid.AppendSession(b, r.messages[i14].to[i15])
+			b = pack.AppendBytes(b, r.messages[i12].event)
+			b = pack.AppendArray(b, len(r.messages[i12].to))
+			for i13 := range r.messages[i12].to {
+				b = grid.AppendSession(b, r.messages[i12].to[i13])
 			}
+		}
+	}
+	if n > 25 {
+		b = pack.AppendBytes(b, r.earlier)
+	}
+	if n > 26 {
+		b = pack.AppendArray(b, len(r.signals))
+		for i14 := range r.signals {
+			b = pack.AppendArray(b, 6)
+			b = pack.AppendBytes(b, r.signals[i14].client[:])
+			b = pack.AppendUint(b, r.signals[i14].number)
+			b = pack.AppendString(b, r.signals[i14].answer)
+			b = pack.AppendBool(b, r.signals[i14].isPending)
+			b = pack.AppendBool(b, r.signals[i14].isDropped)
+			b = pack.AppendBool(b, r.signals[i14].isLate)
+		}
+	}
+	if n > 27 {
+		b = pack.AppendUint(b, r.taskList.lastTask)
+	}
+	if n > 28 {
+		b = pack.AppendArray(b, len(r.taskList.tasks))
+		for i15 := range r.taskList.tasks {
+			b = r.taskList.tasks[i15].append(b)
 		}
 	}
 	return b
@@ -1059,125 +1105,124 @@ func (r *savedMatch) decode(in *pack.Cursor) (err error) {
 															more -= 1
 															if !in.Nil() {
 																r.step = new(step)
-																more5 := in.Fields(11)
-																(*r.step).callback.kind = uint8(min(in.Uint(), math.MaxUint8))
-																count9 := in.Array()
-																var list9 []Player
-																for range count9 {
-																	var e9 Player
-																	if e9, err = readPlayer(in); err != nil {
-																		return err
-																	}
-																	list9 = append(list9, e9)
-																}
-																(*r.step).callback.players = list9
-																count10 := in.Array()
-																var list10 []Leaver
-																for range count10 {
-																	var e10 Leaver
-																	more6 := in.Fields(5)
-																	if e10.Player.Session, err = grid.ReadSession(in); err != nil {
-																		return err
-																	}
-																	if e10.Player.User, err = grid.ReadUser(in); err != nil {
-																		return err
-																	}
-																	e10.Player.Username = string(in.String())
-																	e10.Disconnected = in.Bool()
-																	e10.Replaced = in.Bool()
-																	if err = in.End(more6); err != nil {
-																		return err
-																	}
-																	list10 = append(list10, e10)
-																}
-																(*r.step).callback.leavers = list10
-																if (*r.step).callback.inputs, err = readInputs(in); err != nil {
-																	return err
-																}
-																(*r.step).callback.text = string(in.String())
-																if (*r.step).id, err = grid.ReadID(in); err != nil {
-																	return err
-																}
-																(*r.step).seed = bytes.Clone(in.Bytes())
-																(*r.step).at = in.Int()
-																(*r.step).passed = in.Int()
-																(*r.step).attempts = int(in.Int())
-																(*r.step).failure = string(in.String())
-																if err = in.End(more5); err != nil {
+																if err = (*r.step).decode(in); err != nil {
 																	return err
 																}
 															}
 															if more >= 1 {
 																more -= 1
-																count11 := in.Array()
-																var list11 []grid.ID
-																for range count11 {
-																	var e11 grid.ID
-																	if e11, err = grid.ReadID(in); err != nil {
+																count9 := in.Array()
+																var list9 []grid.ID
+																for range count9 {
+																	var e9 grid.ID
+																	if e9, err = grid.ReadID(in); err != nil {
 																		return err
 																	}
-																	list11 = append(list11, e11)
+																	list9 = append(list9, e9)
 																}
-																r.visitors = list11
+																r.visitors = list9
 																if more >= 1 {
 																	more -= 1
-																	count12 := in.Array()
-																	var list12 []heldSeat
-																	for range count12 {
-																		var e12 heldSeat
-																		more7 := in.Fields(2)
-																		if e12.user, err = grid.ReadID(in); err != nil {
+																	count10 := in.Array()
+																	var list10 []heldSeat
+																	for range count10 {
+																		var e10 heldSeat
+																		more5 := in.Fields(2)
+																		if e10.user, err = grid.ReadID(in); err != nil {
 																			return err
 																		}
-																		if e12.lost, err = grid.ReadSession(in); err != nil {
+																		if e10.lost, err = grid.ReadSession(in); err != nil {
 																			return err
 																		}
-																		if err = in.End(more7); err != nil {
+																		if err = in.End(more5); err != nil {
 																			return err
 																		}
-																		list12 = append(list12, e12)
+																		list10 = append(list10, e10)
 																	}
-																	r.held = list12
+																	r.held = list10
 																	if more >= 1 {
 																		more -= 1
-																		count13 := in.Array()
-																		var list13 []carriedInput
-																		for range count13 {
-																			var e13 carriedInput
-																			more8 := in.Fields(3)
-																			e13.event = bytes.Clone(in.Bytes())
-																			e13.at = in.Int()
-																			e13.from = uint32(min(in.Uint(), math.MaxUint32))
-																			if err = in.End(more8); err != nil {
+																		count11 := in.Array()
+																		var list11 []carriedInput
+																		for range count11 {
+																			var e11 carriedInput
+																			more6 := in.Fields(3)
+																			e11.event = bytes.Clone(in.Bytes())
+																			e11.at = in.Int()
+																			e11.from = uint32(min(in.Uint(), math.MaxUint32))
+																			if err = in.End(more6); err != nil {
 																				return err
 																			}
-																			list13 = append(list13, e13)
+																			list11 = append(list11, e11)
 																		}
-																		r.inputs = list13
+																		r.inputs = list11
 																		if more >= 1 {
 																			more -= 1
-																			count14 := in.Array()
-																			var list14 []carriedMessage
-																			for range count14 {
-																				var e14 carriedMessage
-																				more9 := in.Fields(2)
-																				e14.event = bytes.Clone(in.Bytes())
-																				count15 := in.Array()
-																				var list15 []grid.SessionID
-																				for range count15 {
-																					var e15 grid.SessionID
-																					if e15, err = grid.ReadSession(in); err != nil {
+																			count12 := in.Array()
+																			var list12 []carriedMessage
+																			for range count12 {
+																				var e12 carriedMessage
+																				more7 := in.Fields(2)
+																				e12.event = bytes.Clone(in.Bytes())
+																				count13 := in.Array()
+																				var list13 []grid.SessionID
+																				for range count13 {
+																					var e13 grid.SessionID
+																					if e13, err = grid.ReadSession(in); err != nil {
 																						return err
 																					}
-																					list15 = append(list15, e15)
+																					list13 = append(list13, e13)
 																				}
-																				e14.to = list15
-																				if err = in.End(more9); err != nil {
+																				e12.to = list13
+																				if err = in.End(more7); err != nil {
 																					return err
 																				}
-																				list14 = append(list14, e14)
+																				list12 = append(list12, e12)
 																			}
-																			r.messages = list14
+																			r.messages = list12
+																			if more >= 1 {
+																				more -= 1
+																				r.earlier = in.Bytes()
+																				if more >= 1 {
+																					more -= 1
+																					count14 := in.Array()
+																					var list14 []pastSignal
+																					for range count14 {
+																						var e14 pastSignal
+																						more8 := in.Fields(6)
+																						if e14.client, err = grid.ReadID(in); err != nil {
+																							return err
+																						}
+																						e14.number = in.Uint()
+																						e14.answer = string(in.String())
+																						e14.isPending = in.Bool()
+																						e14.isDropped = in.Bool()
+																						e14.isLate = in.Bool()
+																						if err = in.End(more8); err != nil {
+																							return err
+																						}
+																						list14 = append(list14, e14)
+																					}
+																					r.signals = list14
+																					if more >= 1 {
+																						more -= 1
+																						r.taskList.lastTask = in.Uint()
+																						if more >= 1 {
+																							more -= 1
+																							count15 := in.Array()
+																							var list15 []task
+																							for range count15 {
+																								var e15 task
+																								if e15, err = readTask(in); err != nil {
+																									return err
+																								}
+																								list15 = append(list15, e15)
+																							}
+																							r.taskList.tasks = list15
+																						}
+																					}
+																				}
+																			}
 																		}
 																	}
 																}
@@ -1354,6 +1399,150 @@ func (listReply) Codec() pack.Codec[listReply] {
 			return decodeListReply(&in)
 		},
 	}
+}
+
+// append appends r to b as a msgpack array.
+func (r *step) append(b []byte) []byte {
+	n := 11
+	if r.isPlain {
+		n = 12
+	}
+	if len(r.readings) > 0 {
+		n = 13
+	}
+	if r.sent != 0 {
+		n = 14
+	}
+	b = pack.AppendArray(b, n)
+	b = pack.AppendUint(b, uint64(r.callback.kind))
+	b = pack.AppendArray(b, len(r.callback.players))
+	for i := range r.callback.players {
+		b = r.callback.players[i].append(b)
+	}
+	b = pack.AppendArray(b, len(r.callback.leavers))
+	for i2 := range r.callback.leavers {
+		b = pack.AppendArray(b, 5)
+		b = grid.AppendSession(b, r.callback.leavers[i2].Player.Session)
+		b = pack.AppendBytes(b, r.callback.leavers[i2].Player.User[:])
+		b = pack.AppendString(b, r.callback.leavers[i2].Player.Username)
+		b = pack.AppendBool(b, r.callback.leavers[i2].Disconnected)
+		b = pack.AppendBool(b, r.callback.leavers[i2].Replaced)
+	}
+	b = appendInputs(b, r.callback.inputs)
+	b = pack.AppendString(b, r.callback.text)
+	b = pack.AppendBytes(b, r.id[:])
+	b = pack.AppendBytes(b, r.seed)
+	b = pack.AppendInt(b, r.at)
+	b = pack.AppendInt(b, r.passed)
+	b = pack.AppendInt(b, int64(r.attempts))
+	b = pack.AppendString(b, r.failure)
+	if n > 11 {
+		b = pack.AppendBool(b, r.isPlain)
+	}
+	if n > 12 {
+		b = pack.AppendArray(b, len(r.readings))
+		for i3 := range r.readings {
+			b = pack.AppendArray(b, 2)
+			b = pack.AppendInt(b, r.readings[i3].at)
+			b = pack.AppendInt(b, int64(r.readings[i3].times))
+		}
+	}
+	if n > 13 {
+		b = pack.AppendInt(b, int64(r.sent))
+	}
+	return b
+}
+
+// decode decodes one step, skipping any fields that a later version added.
+func (r *step) decode(in *pack.Cursor) (err error) {
+	*r = step{}
+	more := in.Fields(11)
+	r.callback.kind = uint8(min(in.Uint(), math.MaxUint8))
+	count := in.Array()
+	var list []Player
+	for range count {
+		var e Player
+		if e, err = readPlayer(in); err != nil {
+			return err
+		}
+		list = append(list, e)
+	}
+	r.callback.players = list
+	count2 := in.Array()
+	var list2 []Leaver
+	for range count2 {
+		var e2 Leaver
+		more2 := in.Fields(5)
+		if e2.Player.Session, err = grid.ReadSession(in); err != nil {
+			return err
+		}
+		if e2.Player.User, err = grid.ReadUser(in); err != nil {
+			return err
+		}
+		e2.Player.Username = string(in.String())
+		e2.Disconnected = in.Bool()
+		e2.Replaced = in.Bool()
+		if err = in.End(more2); err != nil {
+			return err
+		}
+		list2 = append(list2, e2)
+	}
+	r.callback.leavers = list2
+	if r.callback.inputs, err = readInputs(in); err != nil {
+		return err
+	}
+	r.callback.text = string(in.String())
+	if r.id, err = grid.ReadID(in); err != nil {
+		return err
+	}
+	r.seed = bytes.Clone(in.Bytes())
+	r.at = in.Int()
+	r.passed = in.Int()
+	r.attempts = int(in.Int())
+	r.failure = string(in.String())
+	if more >= 1 {
+		more -= 1
+		r.isPlain = in.Bool()
+		if more >= 1 {
+			more -= 1
+			count3 := in.Array()
+			var list3 []reading
+			for range count3 {
+				var e3 reading
+				more3 := in.Fields(2)
+				e3.at = in.Int()
+				e3.times = int(in.Int())
+				if err = in.End(more3); err != nil {
+					return err
+				}
+				list3 = append(list3, e3)
+			}
+			r.readings = list3
+			if more >= 1 {
+				more -= 1
+				r.sent = int(in.Int())
+			}
+		}
+	}
+	err = in.End(more)
+	return err
+}
+
+// append appends r to b as a msgpack array.
+func (r *task) append(b []byte) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendString(b, r.name)
+	b = pack.AppendString(b, r.data)
+	return b
+}
+
+// readTask decodes one task, skipping any fields that a later version added.
+func readTask(in *pack.Cursor) (r task, err error) {
+	more := in.Fields(2)
+	r.name = string(in.String())
+	r.data = string(in.String())
+	err = in.End(more)
+	return r, err
 }
 
 // Fields returns the number of fields that Append appends.

@@ -129,7 +129,9 @@ func (l *loop) create(q newMatch) error {
 		return err
 	}
 	l.deadline.pin()
+	leave := l.steps.refusePayments(errPaysInState)
 	s, err := l.handler.Init([]byte(q.Params))
+	leave()
 	if err != nil {
 		return err
 	}

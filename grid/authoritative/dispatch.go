@@ -13,30 +13,67 @@ import (
 	"github.com/thronggrid/throng/grid/session"
 )
 
-// dispatcher implements Dispatcher.
+// dispatcher implements Dispatcher. Its changes need steps.mu.
 type dispatcher struct{ l *loop }
 
 func (d dispatcher) Broadcast(e match.DataEvent, to []grid.SessionID) {
-	if d.l.sharing.permits(e.OpCode) {
+	d.l.steps.mu.Lock()
+	defer d.l.steps.mu.Unlock()
+	if d.l.sharing.permits(e.OpCode) && d.l.steps.admitsMessage() {
 		d.l.output.send(e, to)
 	}
 }
 
-func (d dispatcher) SetLabel(label string)   { d.l.record.Label = label }
-func (d dispatcher) SetResult(result string) { d.l.result = result }
+func (d dispatcher) SetLabel(label string) {
+	d.l.steps.mu.Lock()
+	defer d.l.steps.mu.Unlock()
+	d.l.record.Label = label
+}
+
+func (d dispatcher) SetResult(result string) {
+	d.l.steps.mu.Lock()
+	defer d.l.steps.mu.Unlock()
+	d.l.result = result
+}
+
+func (d dispatcher) AddTask(name, data string) error {
+	if !d.l.host.slots().AtLevel(plainStepsLevel) {
+		return errTasksNeedUpgrade
+	}
+	d.l.steps.mu.Lock()
+	defer d.l.steps.mu.Unlock()
+	if s := d.l.steps.running; s != nil && s.refusal == errPaysInAccept {
+		return errPaysInAccept
+	}
+	return d.l.tasks.add(name, data)
+}
+
+// changeRoster runs a function that may change the roster.
+func (d dispatcher) changeRoster(change func()) {
+	d.l.steps.mu.Lock()
+	defer d.l.steps.mu.Unlock()
+	d.l.steps.keepBefore()
+	change()
+}
 
 func (d dispatcher) SetLocked(locked bool) {
-	d.l.roster.SetLocked(locked)
+	if locked != d.l.roster.IsLocked() {
+		d.changeRoster(func() { d.l.roster.SetLocked(locked) })
+	}
 	if locked {
+		d.l.steps.mu.Lock()
+		defer d.l.steps.mu.Unlock()
 		d.l.reseater.noteBegun()
 	}
 }
 
-func (d dispatcher) Kick(s grid.SessionID) { d.kick(s, session.Ending{}) }
+func (d dispatcher) Kick(s grid.SessionID) {
+	d.changeRoster(func() { d.kick(s, session.Ending{}) })
+}
 
 func (d dispatcher) FailJoin(s grid.SessionID, text string) {
 	text = fmt.Sprintf("%.1000s", strings.ToValidUTF8(text, "?"))
-	d.kick(s, session.Ending{Cause: session.JoinFailed, Result: text})
+	d.changeRoster(func() { d.kick(s, session.Ending{Cause: session.JoinFailed, Result: text}) })
 }
 
 // kick removes a session that the handler knows. If that has left, it frees the held seat.
@@ -65,7 +102,7 @@ func (d dispatcher) KickUser(user grid.ID) {
 		d.l.vacancy.awaitsTick = true
 	}
 	d.kickOthers(user, 0, session.Ending{})
-	d.l.roster.TurnAway(user)
+	d.changeRoster(func() { d.l.roster.TurnAway(user) })
 }
 
 func (d dispatcher) KeepOnly(s grid.SessionID) {
@@ -82,7 +119,7 @@ func (d dispatcher) kickOthers(user grid.ID, except grid.SessionID, why session.
 	}
 	for _, m := range d.l.roster.Members(hasHadSeat) {
 		if m.Session != except {
-			d.l.attendance.kick(m.Session, why)
+			d.changeRoster(func() { d.l.attendance.kick(m.Session, why) })
 		}
 	}
 }
@@ -107,28 +144,65 @@ func (d dispatcher) Passed() time.Duration {
 
 func (d dispatcher) SetIdle(idle func() time.Duration) { d.l.ticker.idle = idle }
 
-func (d dispatcher) HasUnfinishedStep() bool {
-	s := d.l.steps.current
-	return s != nil && s.kind != endedCallback
-}
+func (d dispatcher) HasUnfinishedStep() bool { return d.l.steps.isRepeating }
+
+func (d dispatcher) Surroundings() *Surroundings { return d.l.steps.running }
+
+func (d dispatcher) RestoreAgain() { d.l.steps.restoresAgain = true }
 
 func (d dispatcher) Answer(input int, o named.Outcome) { d.l.calls.setOutcome(input, o) }
 
-// prepareUndo returns a function that takes back what a handler has done through its Dispatcher
-// since this call.
-func (l *loop) prepareUndo() (undo func()) {
-	held := len(l.output.held)
-	label := l.record.Label
-	result := l.result
-	before := l.roster.Clone()
-	return func() {
-		l.output.held = l.output.held[:held]
-		l.record.Label = label
-		l.result = result
-		kicked := l.roster.Members(func(m *roster.Member) bool { return m.Kicked })
-		*l.roster = *before.Clone()
-		for _, m := range kicked {
-			l.sharing.syncViewer(m.Session)
+func (d dispatcher) SavedState() []byte {
+	if x := &d.l.steps; !x.stateIsOld {
+		return x.state
+	}
+	return nil
+}
+
+func (d dispatcher) PrepareUndo() (undo func() bool) {
+	l := d.l
+	effects := l.steps.effects()
+	l.steps.mu.Lock()
+	defer l.steps.mu.Unlock()
+	point := l.undoPoint()
+	point.roster = l.roster.Clone()
+	return func() bool {
+		if l.steps.effects() != effects {
+			return false
 		}
+		l.steps.mu.Lock()
+		defer l.steps.mu.Unlock()
+		l.undo(point)
+		return true
+	}
+}
+
+// undoPoint has all that a handler can change through its Dispatcher.
+type undoPoint struct {
+	held     int
+	label    string
+	result   string
+	lastTask uint64
+	roster   *roster.Roster // a clone; it may be nil while the roster is unchanged
+}
+
+func (l *loop) undoPoint() undoPoint {
+	return undoPoint{held: len(l.output.held), label: l.record.Label, result: l.result,
+		lastTask: l.tasks.lastTask}
+}
+
+// undo takes back what a handler has done since a point.
+func (l *loop) undo(p undoPoint) {
+	l.output.held = l.output.held[:min(p.held, len(l.output.held))]
+	l.record.Label = p.label
+	l.result = p.result
+	l.tasks.undoAfter(p.lastTask)
+	if p.roster == nil {
+		return
+	}
+	kicked := l.roster.Members(func(m *roster.Member) bool { return m.Kicked })
+	l.roster.GoBackTo(p.roster)
+	for _, m := range kicked {
+		l.sharing.syncViewer(m.Session)
 	}
 }

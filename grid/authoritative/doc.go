@@ -28,10 +28,12 @@
 //	vacancy     ends a match that stays empty
 //	ticker      schedules the ticks, and skips them while nothing happens
 //	calls       answers each call once
+//	signals     answers each signal of a step once
 //	sharing     sends the shared state
 //	output      holds messages back until a durable match is saved
 //	keeper      stores checkpoints
 //	steps       applies a callback's writes once
+//	tasks       passes work to the job queue, with the state that asks for it
 //	settler     runs the callback after the end
 //	code        knows the handler's version, and takes deploys
 //	lease       pauses the match without a lease, and hands it over
@@ -68,6 +70,8 @@
 //	I14 A seat is held in the match's running time, so downtime never counts against it.
 //	I15 A spectator has no seat, and gets only what is for everyone.
 //	I16 A match with checkpoints confirms a reserved seat only once a checkpoint has it.
+//	I17 A task is queued once, and in the same command as a state that has asked for it.
+//	I18 A step's signal reaches the handler once, and no step waits for it without limit.
 //
 // # Concurrency, failure and limits
 //

@@ -85,18 +85,24 @@ func (x *settler) end() {
 		l.host.failed.Add(1)
 		l.log().Error("match ended with an error", "tick", l.tick, "error", l.endErr)
 	}
-	if !l.steps.exist() {
+	if !x.mustStoreEnding() {
 		// In this order, so that close answers a queued handover with the ending.
 		l.inbox.setFinal(l.final())
 		l.inbox.close(errNotFound)
 	} else if !x.storeEnding() {
 		return
 	}
-	if l.rules.Ends {
+	if l.steps.current != nil {
 		x.settle()
 	} else {
 		_ = x.remove(x.farewell())
 	}
+}
+
+// mustStoreEnding reports whether the match needs a last checkpoint, for its held output or for a
+// step that is still to run.
+func (x *settler) mustStoreEnding() bool {
+	return x.l.rules.Durable || x.l.rules.Ends || x.l.steps.current != nil
 }
 
 // wasEndStored reports whether the match has resumed from a checkpoint that was taken after its
@@ -135,8 +141,10 @@ func (x *settler) farewell() *change {
 	return &change{record: l.record, leave: leave, ending: l.ending()}
 }
 
-// remove deletes the match's record. After an error, the match's next host does that.
+// remove deletes the match's record, and queues its last tasks. After an error, the match's next
+// host does that.
 func (x *settler) remove(c *change) error {
+	c.taskList = x.l.tasks.taskList
 	err := x.l.host.dismiss(kindEnd, c, x.l.hasFailed())
 	if errors.Is(err, errDeposed) {
 		x.l.lease.awaitHandOver()

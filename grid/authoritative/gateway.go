@@ -61,20 +61,6 @@ func (g gateway) create(
 	}
 }
 
-func (g gateway) signal(
-	ctx context.Context, c *grid.Caller, r *SignalRequest,
-) (SignalReply, error) {
-	if g.Matches == nil {
-		return SignalReply{}, errNotFound
-	}
-	if err := c.Limits.CheckData(len(r.Data)); err != nil {
-		return SignalReply{}, err
-	}
-	answer, err := g.Matches.Ask(ctx, r.ID,
-		pack.AppendString(newMessage(askSignal, r.ID, 1), r.Data))
-	return SignalReply{string(answer)}, err
-}
-
 // join serves a JoinRequest. It replies as soon as the user's slot has added the session to the
 // match's stream, which is one commit before the handler sees the join. The client therefore
 // receives the reply before any message from the handler, as Nakama clients expect. Only Throng's

@@ -49,8 +49,9 @@ type Rules struct {
 	Durable bool
 	// Ends means that the handler is an Ender (settle.go).
 	Ends bool
-	// Defined means that the handler follows package defined. A player then keeps the seat without
-	// a session for a while, and the match ends with its last player (vacancy.go).
+	// Defined means that the handler follows package defined. Its callbacks are then steps
+	// (steps.go), a player keeps the seat without a session for a while, and the match ends with
+	// its last player (vacancy.go).
 	Defined bool
 
 	// EmptyTime is how long a match stays open without players, if HasEmptyTime is set.
@@ -92,6 +93,8 @@ type Dispatcher interface {
 
 	// The other methods serve package defined.
 
+	// Surroundings returns those of the running callback, or nil if it needs none.
+	Surroundings() *Surroundings
 	// Roster returns who is in the match. The handler must not change it.
 	Roster() *roster.Roster
 	// PartyOf returns the party with which a session is joining or has joined, or zero.
@@ -113,11 +116,21 @@ type Dispatcher interface {
 	// SetIdle gives a match with Rules.Sleeps the function that returns when it next needs a tick,
 	// counted from the latest use of Passed.
 	SetIdle(func() time.Duration)
-	// HasUnfinishedStep reports whether a callback that may have written is running, or must run
-	// again before any other.
+	// HasUnfinishedStep reports whether a callback that may have written is being repeated, or
+	// must be before any other.
 	HasUnfinishedStep() bool
+	// RestoreAgain has the match saved and restored once that callback has finished.
+	RestoreAgain()
 	// Answer sets the outcome of a call, given its index among the inputs of the running Loop.
 	Answer(input int, o named.Outcome)
+	// AddTask has the job queue run a task, once the state that asks for it has been stored.
+	AddTask(name, data string) error
+	// PrepareUndo returns a function that takes back all later uses of the Dispatcher. That does
+	// nothing and returns false if the callback has written since. The match must be durable.
+	PrepareUndo() (undo func() bool)
+	// SavedState returns the result of the handler's Save at the start of the running callback, or
+	// nil if there is none.
+	SavedState() []byte
 }
 
 // CheckResult returns an error if a text cannot be a match's result.

@@ -63,7 +63,7 @@ func (l *loop) handOver(epoch uint64) ([]byte, error) {
 	if err == nil {
 		return l.withInputs(l.withMessages(saved)), nil
 	}
-	if l.rules.Ends {
+	if l.rules.Ends || l.tasks.exist() {
 		l.log().Error("cannot move the match", "error", err)
 		return l.encodeFailure(), nil
 	}

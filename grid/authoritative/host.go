@@ -49,7 +49,9 @@ type Options struct {
 	// returns the rules of a handler, if it exists; Play needs it
 	Rules func(module string) (_ Rules, found bool)
 	Clock clock.Clock
-	Log   *slog.Logger
+	// Now, if set, gives steps their time instead of Clock.
+	Now func() time.Time
+	Log *slog.Logger
 
 	EmptyTime time.Duration // how long a match may run without players; 0 means for ever
 	// SessionGrace is how long a session outlasts its connection.
@@ -113,7 +115,7 @@ func NewHost(o Options) *Host {
 }
 
 // Connect gives the host access to the slots, which it needs to create matches. It must be called
-// before Place and Ask. For handlers with Rules.Durable or Rules.Ends, calls must be a job.Calls.
+// before Place and Ask. For handlers with Rules.Defined, calls must be a job.Calls.
 func (h *Host) Connect(calls grid.Calls) { h.calls.Store(&calls) }
 
 func (h *Host) slots() grid.Calls { return *h.calls.Load() }

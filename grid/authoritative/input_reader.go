@@ -1,6 +1,8 @@
 package authoritative
 
 import (
+	"math"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative/roster"
 	"github.com/thronggrid/throng/grid/match"
@@ -14,8 +16,8 @@ type inputReader struct {
 	messages []Input
 }
 
-// take returns the players' inputs for this tick. If a session is still joining, its inputs are
-// queued again.
+// take returns the players' inputs for this tick. If a session is still joining, or the tick is
+// full, inputs are queued again.
 func (r *inputReader) take() []Input {
 	l := r.l
 	r.queue = l.inbox.swap(r.queue)
@@ -27,12 +29,13 @@ func (r *inputReader) take() []Input {
 		l.attendance.sync() // a session may have joined just before its data arrived
 	}
 	var early inputs
+	limit := r.messagesMax()
 	for in, event := range r.queue.all {
 		switch m := l.roster.Member(in.Session); {
 		case m != nil && m.Kicked:
 		case m == nil || m.State == roster.Outside:
 			l.host.dropped.Add(1)
-		case m.IsArriving():
+		case m.IsArriving(), len(r.messages) >= limit:
 			early.add(event, in.arrival)
 		default:
 			r.receive(&in.Input, m.Role)
@@ -42,6 +45,19 @@ func (r *inputReader) take() []Input {
 		l.host.dropped.Add(l.inbox.putBack(early))
 	}
 	return r.messages
+}
+
+// undoBytesMax limits the state that a durable match copies in one tick, once for each message.
+const undoBytesMax = 4 << 20
+
+// messagesMax returns how many messages a tick may have, so that no player can exhaust its time.
+func (r *inputReader) messagesMax() int {
+	l := r.l
+	isLastTick := l.stopping || l.host.isDrained.Load()
+	if !l.rules.Durable || isLastTick {
+		return math.MaxInt
+	}
+	return 1 + undoBytesMax/(1+len(l.steps.state))
 }
 
 // receive adds an input to this tick's messages, unless the loop handles it itself.

@@ -210,7 +210,9 @@ func (j *joins) decide(who *Applicant) (accepted bool, reason string) {
 	}
 	l.noteChange()
 	j.applicant = who
+	leave := l.steps.refusePayments(errPaysInAccept)
 	accepted, reason, l.endErr = l.handler.JoinAttempt(l.tick, who)
+	leave()
 	j.applicant = nil
 	if !accepted {
 		l.roster.TurnAway(who.User)

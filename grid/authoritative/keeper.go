@@ -1,6 +1,8 @@
 package authoritative
 
 import (
+	"cmp"
+	"errors"
 	"math"
 	"slices"
 	"time"
@@ -27,6 +29,7 @@ type keeper struct {
 	missed   int           // how many of them came after the last good one
 	unsaved  bool          // the match has changed since its last checkpoint
 	storing  bool          // the update in flight has the match's state
+	lastTask uint64        // the number of that update's last task
 
 	outcome chan error // result of the update in flight, or nil if there is none
 }
@@ -47,16 +50,16 @@ func (k *keeper) update(now int64) {
 		return
 	}
 	c := k.nextUpdate()
+	k.storing = false
 	if due {
 		k.last = now
-		c.checkpoint = k.nextCheckpoint()
-		k.unsaved = c.checkpoint == nil
+		k.addCheckpoint(c)
 	}
-	k.storing = c.checkpoint != nil
 	storedIsTooOld := !k.storing && k.missed >= missedMax
 	if storedIsTooOld {
 		c.checkpoint = l.encodeFailure()
 	}
+	k.lastTask = c.lastTask
 	var gateways []uint32 // that must have the earlier messages before their players are removed
 	if len(c.leave) > 0 {
 		gateways = slices.Clone(l.output.nodes)
@@ -74,9 +77,30 @@ func (k *keeper) update(now int64) {
 	})
 }
 
+// addCheckpoint adds the match's state to an update, with the tasks that it has asked for.
+func (k *keeper) addCheckpoint(c *change) {
+	l := k.l
+	if k.interval > 0 || l.steps.exist() {
+		c.checkpoint = k.nextCheckpoint()
+		k.storing = c.checkpoint != nil
+		k.unsaved = !k.storing
+		if !k.storing && l.tasks.exist() { // the stored state would ask for them again
+			l.steps.hasPaidSince = true
+			c.checkpoint = l.encodeFailure()
+		}
+	}
+	l.tasks.noteSaved()
+	c.taskList = l.tasks.ofSavedState()
+}
+
 // nextDue returns when the next checkpoint is due. An update in flight wakes the loop itself.
 func (k *keeper) nextDue() int64 {
-	if !k.unsaved || k.interval == 0 || k.outcome != nil {
+	switch {
+	case k.outcome != nil:
+		return math.MaxInt64
+	case k.l.tasks.exist():
+		return k.last + min(cmp.Or(k.interval, taskDelay), taskDelay).Microseconds()
+	case !k.unsaved || k.interval == 0:
 		return math.MaxInt64
 	}
 	return k.last + k.interval.Microseconds()
@@ -162,6 +186,7 @@ func (k *keeper) await() {
 	err := <-k.outcome
 	k.outcome = nil
 	if err == nil {
+		k.l.tasks.noteQueued(k.lastTask)
 		if k.storing {
 			k.missed = 0
 		}
@@ -188,6 +213,7 @@ func (k *keeper) storeLast() bool {
 	if c.checkpoint == nil {
 		return false
 	}
+	c.taskList = k.l.tasks.ofSavedState()
 	err := k.l.host.store(c)
 	if fault.CodeOf(err) == fault.ResourceExhausted {
 		k.noteFailedCheckpoint(err)
@@ -196,12 +222,46 @@ func (k *keeper) storeLast() bool {
 	return true
 }
 
-// storeNow replaces the match's checkpoint, and waits for that. Its only error is errNotOwner.
+// storeNow replaces the match's checkpoint with one of the handler's latest saved state, and waits
+// for that. Its only error is errNotOwner.
 func (k *keeper) storeNow(checkpoint []byte) error {
 	k.await() // the parts of two checkpoints must not mix
 	update := k.nextVersion()
 	update.checkpoint = checkpoint
-	return k.insist(func() error { return k.l.host.store(new(*update)) })
+	update.taskList = k.l.tasks.ofSavedState()
+	err := k.insist(func() error { return k.l.host.store(new(*update)) })
+	if err == nil {
+		k.l.tasks.noteQueued(update.lastTask)
+	}
+	return err
+}
+
+// makeRoomForTasks stores the match's tasks if they pile up, as when the disks are full. The match
+// would otherwise reach its limit, and end with that error.
+func (k *keeper) makeRoomForTasks() {
+	if !k.l.tasks.areMany() {
+		return
+	}
+	k.await()
+	k.hurry()
+	k.update(k.l.host.Clock.Micros())
+	k.await()
+}
+
+// storeForSignal stores a plain match before it answers a step's signal. That step will not send it
+// again, so no crash may undo it.
+func (k *keeper) storeForSignal() {
+	l := k.l
+	isPlain := l.rules.Defined && !l.rules.Durable && k.interval > 0
+	hasFinished := errors.Is(l.endErr, ErrOver) && l.steps.current == nil
+	hasState := l.endErr == nil || hasFinished
+	if !isPlain || !hasState {
+		return
+	}
+	saved := k.nextCheckpoint()
+	if saved != nil && k.storeNow(saved) != nil {
+		l.lease.noteClaim() // the next host asks for the state, which has the signal
+	}
 }
 
 // appendNow is like storeNow, but adds to the checkpoint. Without data, it only checks the owner.

@@ -46,6 +46,7 @@ type loop struct {
 	clock    matchClock
 	ticker   ticker
 	calls    calls
+	signals  signals
 	sharing  sharing
 	output   output
 	deadline deadline
@@ -54,6 +55,7 @@ type loop struct {
 	lease   lease
 	keeper  keeper
 	steps   steps
+	tasks   tasks
 	settler settler
 }
 
@@ -130,7 +132,7 @@ func (l *loop) play() {
 		}
 		alarm.Reset(l.work())
 	}
-	if errors.Is(l.endErr, ErrOver) {
+	if errors.Is(l.endErr, ErrOver) && l.handler != nil {
 		l.sharing.share(l.host.Clock.Micros())
 	}
 }
@@ -229,6 +231,7 @@ func (l *loop) workAsOwner(now int64) int64 {
 		now = l.host.Clock.Micros()
 	}
 	l.keeper.update(now)
+	l.keeper.makeRoomForTasks()
 	if l.rules.Sleeps && l.endErr == nil {
 		l.ticker.due = l.nextWake(now)
 	}
@@ -256,7 +259,7 @@ func (l *loop) serve(r request) {
 		l.inbox.postpone(r) // an interrupted step may have left the match for it
 	case !l.isOver():
 		r.done(nil, errElsewhere)
-	case l.steps.exist(): // the end is not stored yet
+	case l.settler.mustStoreEnding(): // the end is not stored yet
 		l.inbox.postpone(r)
 	default:
 		r.refuse(errNotFound, l.final())

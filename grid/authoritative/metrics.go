@@ -22,4 +22,7 @@ func (h *Host) Metrics(r *metrics.Registry) {
 		"Matches that ended with an error or were lost with their node.", h.failed.Load())
 	r.Counter("throng_match_ended_failures_total",
 		"Attempts at a match's ended callback that failed.", h.endedFailures.Load())
+	r.Gauge("throng_matches_unsettled",
+		"Matches whose ended callback keeps failing, and which wait for an operator.",
+		int(h.unsettled.Load()))
 }

@@ -12,8 +12,8 @@ import (
 )
 
 // A durable match holds back its messages, frames and replies while its checkpoint is out of date.
-// After each round of work, the loop stores a checkpoint, waits for that, and then sends them. Its
-// callbacks run as steps (steps.go).
+// After each round of work, the loop stores a checkpoint, waits for that, and then sends them.
+// Any match holds the messages of a step that may be interrupted, until that has finished.
 
 // stepsLevel is the feature level that introduced Rules.Durable and Rules.Ends.
 const stepsLevel = 7
@@ -47,7 +47,7 @@ func (o *output) send(e match.DataEvent, to []grid.SessionID) {
 		e.Session = 0
 		e.Username = ""
 	}
-	if o.isHeld() || o.isTrial {
+	if o.isHeld() || o.isTrial || o.l.steps.mayBeInterrupted() {
 		e.Data = bytes.Clone(e.Data)
 		o.held = append(o.held, heldOutput{event: e, to: slices.Clone(to)})
 	} else {

@@ -70,16 +70,21 @@ func (h *Host) takeRequest(from uint32, message []byte, done answer) error {
 		// This is a retry and the match is already running, so just report success.
 		r.do = func(*loop) ([]byte, error) { return nil, nil }
 	default:
-		r, err = readRequest(message[0], &in, n-1)
+		r, err = readRequest(message[0], &in, n-1, h.Clock.Micros())
 		if err != nil {
 			return err
 		}
 	}
 	r.done = done
-	if l := h.loop(id); l != nil {
-		return l.inbox.addRequest(r)
+	l := h.loop(id)
+	if l == nil {
+		return errElsewhere
 	}
-	return errElsewhere
+	if l.isInterruptedBy(message[0]) {
+		l.addInterrupting(r)
+		return nil
+	}
+	return l.inbox.addRequest(r)
 }
 
 // takeDetourRequest is like takeRequest, for the requests of detour.go.
@@ -100,8 +105,8 @@ func (h *Host) takeDetourRequest(from uint32, what byte, in *pack.Cursor, done a
 	return nil
 }
 
-// readRequest reads the n fields of a request for a running match.
-func readRequest(what byte, in *pack.Cursor, n int) (r request, err error) {
+// readRequest reads the n fields of a request for a running match, which has arrived now.
+func readRequest(what byte, in *pack.Cursor, n int, now int64) (r request, err error) {
 	switch what {
 	case askJoin:
 		var who Applicant
@@ -145,8 +150,10 @@ func readRequest(what byte, in *pack.Cursor, n int) (r request, err error) {
 		r.joiner = a.Session
 		r.seats = a.users
 	case askSignal:
-		data := string(in.String())
-		r.do = func(l *loop) ([]byte, error) { return l.signal(data) }
+		var data string
+		var id pastSignal
+		data, id, err = readSignalRequest(in, n)
+		r.do = func(l *loop) ([]byte, error) { return l.signal(data, id, now) }
 	case askState:
 		r.do = (*loop).inspect
 		r.reads = true

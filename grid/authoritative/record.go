@@ -24,6 +24,8 @@ type record struct {
 	lobby      string `codec:"-"` // the key of its lobby, if Play created it; see seats.lobbyKey
 	// closed means that the match has ended and has no players, but is not settled yet.
 	closed bool `codec:"-"`
+	// queuedTasks is the number of the latest task that the slot has passed to the job queue.
+	queuedTasks uint64 `codec:"-"`
 }
 
 // change holds a match's new record and the players to remove.
@@ -34,6 +36,8 @@ type change struct {
 	seats  seats          `codec:"inline"`
 	// isClosed is record.closed, after the older fields.
 	isClosed bool `codec:"omitempty"`
+	// taskList has the tasks to queue. In a snapshot, it has only record.queuedTasks.
+	taskList `codec:"inline"`
 }
 
 // seats is the part of a change that concerns the match's lobby.
@@ -115,7 +119,8 @@ func (s *Matches) Encode(e *pack.Encoder) {
 	}
 	e.End(head)
 	s.byKey.Scan(func(_ string, r *record) bool {
-		e.End((&change{record: *r}).append(e.Begin()))
+		c := change{record: *r, lastTask: r.queuedTasks}
+		e.End(c.append(e.Begin()))
 		return e.Err() == nil
 	})
 	s.parts.Scan(func(key string, p parts) bool {
@@ -147,6 +152,7 @@ func Decode(d *pack.Decoder) (*Matches, error) {
 		if err != nil {
 			return nil, fmt.Errorf("match %d of %d: %w", i+1, count, err)
 		}
+		c.queuedTasks = c.lastTask
 		s.put(nil, nil, c.record)
 		last = c.ID
 	}

@@ -53,6 +53,10 @@ func (l *loop) resume() error {
 		return err
 	}
 	l.host.resumed.Add(1)
+	// Without regular checkpoints, this one is only from the latest payment, and is for Ended.
+	if !whole && l.keeper.interval == 0 && l.endErr == nil {
+		return errTerminated
+	}
 	l.attendance.isStale = true
 	if !whole && l.endErr == nil {
 		l.output.send(match.DataEvent{OpCode: OpResumed, Reliable: true,

@@ -10,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative/roster"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/session"
 )
 
@@ -44,6 +45,10 @@ type savedMatch struct {
 	// Only a handover has these.
 	inputs   []carriedInput   `codec:"omitempty"`
 	messages []carriedMessage `codec:"omitempty"`
+	// These are empty below plainStepsLevel.
+	earlier  []byte       `codec:"omitempty,view"` // the steps between state and step
+	signals  []pastSignal `codec:"omitempty"`
+	taskList `codec:"inline"`
 }
 
 // savedSeats is the part of a savedMatch that the list of present players does not imply.
@@ -71,10 +76,20 @@ func (l *loop) save() ([]byte, error) {
 }
 
 // encode returns the savedMatch for a state of the handler.
-func (l *loop) encode(state []byte) []byte {
-	m := savedMatch{tick: l.tick, label: l.record.Label, interval: l.keeper.interval.Microseconds(),
-		state: state, ending: session.Ending{Result: l.result}, code: l.code.current(),
-		callers: l.calls.callers, ends: l.rules.Ends, step: l.steps.current}
+func (l *loop) encode(state []byte) []byte { return l.saved(state).append(nil) }
+
+func (l *loop) saved(state []byte) *savedMatch {
+	m := &savedMatch{tick: l.tick, label: l.record.Label,
+		interval: l.keeper.interval.Microseconds(),
+		state:    state, ending: session.Ending{Result: l.result}, code: l.code.current(),
+		callers: l.calls.callers, ends: l.rules.Ends, step: l.steps.current,
+		taskList: l.tasks.ofSavedState()}
+	if m.step != nil && m.step.isPlain {
+		m.earlier = l.steps.earlier.encoded
+	}
+	if l.host.slots().AtLevel(plainStepsLevel) {
+		m.signals = l.signals.past
+	}
 	m.addMembers(l)
 	m.addSeats(l)
 	if !l.host.slots().AtLevel(heldSeatsLevel) {
@@ -91,7 +106,7 @@ func (l *loop) encode(state []byte) []byte {
 	if l.rules.Sleeps && keepsRunning {
 		m.clockAt = l.clock.at
 	}
-	return m.append(nil)
+	return m
 }
 
 // final returns the savedMatch for a node that has claimed the match just as it ended, and must
@@ -99,17 +114,25 @@ func (l *loop) encode(state []byte) []byte {
 func (l *loop) final() []byte {
 	var all savedMatch
 	all.addMembers(l)
-	m := savedMatch{kicked: all.kicked, expired: all.expired, ending: l.ending()}
+	m := savedMatch{kicked: all.kicked, expired: all.expired, ending: l.ending(),
+		taskList: l.tasks.taskList}
 	return m.append(nil)
 }
 
 // encodeFailure returns a savedMatch that ends the match, for one whose state cannot be saved.
 func (l *loop) encodeFailure() []byte {
-	m := savedMatch{ending: session.Ending{Cause: session.Failed}}
+	m := savedMatch{ending: session.Ending{Cause: session.Failed}, taskList: l.tasks.taskList}
 	if l.rules.Ends {
 		m.state = l.steps.state
 		m.code = l.code.current()
 		m.ends = true
+	}
+	isOutdated := l.steps.hasPaidSince || l.tasks.lastTask > l.tasks.saved
+	if l.rules.Ends && isOutdated { // Ended could repeat a payment, so an operator must decide
+		m.step = &step{kind: endedCallback, text: endReasons[session.Failed], at: l.clock.at,
+			attempts: job.AttemptsMax,
+			failure:  "the match has paid since its state could last be saved"}
+		l.steps.prepareToStore(m.step)
 	}
 	return m.append(nil)
 }
@@ -187,6 +210,8 @@ func (l *loop) restore(saved []byte) error {
 	l.clock.passed = m.passed
 	membersErr := m.restoreMembers(l)
 	l.calls.restore(m.callers, l.host.Clock.Micros())
+	l.signals.past = m.signals
+	l.tasks.restore(m.taskList)
 	// Before the check below, because a match that has ended needs its state and step to settle.
 	l.steps.restore(&m, in.Rest())
 	queuesErr := m.restoreQueues(l)
@@ -262,13 +287,16 @@ func (m *savedMatch) restoreHandler(l *loop) error {
 	l.noteChange() // the handler may send messages, which a durable match must hold
 	err := l.code.open()
 	if err == nil {
-		if !l.rules.Durable { // other code may have been
+		if !l.rules.Durable { // the previous host's code was, if messages are held
 			l.output.release(nil)
 		}
 		m.restoreSeats(l)
 		l.attendance.lacksHeldSeats = len(m.visitors) == 0
-		err = l.handler.Restore(l.tick, l.settings(), m.state)
+		err = l.steps.restoreHandler(l.handler, m.state)
 		l.attendance.lacksHeldSeats = false
+	}
+	if err == nil {
+		err = l.steps.catchUp()
 	}
 	if err != nil && !errors.Is(err, ErrOver) {
 		l.code.closeHandler()

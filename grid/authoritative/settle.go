@@ -13,7 +13,7 @@ import (
 	"github.com/thronggrid/throng/grid/session"
 )
 
-// A match with Rules.Ends is settled before its record is deleted:
+// A match with Rules.Ends or an unfinished step is settled before its record is deleted:
 //
 //  1. Its last state is stored, so that no crash can continue the game or end it differently.
 //  2. Ended runs as a step (steps.go), on whichever node hosts the match.
@@ -53,8 +53,8 @@ type settler struct {
 // shorten cuts off an error's text that is kept with a match.
 func shorten(text string) string { return fmt.Sprintf("%.*s", failureBytes, text) }
 
-// storeEnding stores the last state of a match that has steps, and sends the held output. It
-// reports whether this node still owns the match.
+// storeEnding stores the last state of a match, and sends the held output. It reports
+// whether this node still owns the match.
 func (x *settler) storeEnding() bool {
 	l := x.l
 	isCurrent := x.saveLastState()
@@ -89,7 +89,9 @@ func (x *settler) storeEnding() bool {
 func (x *settler) endReason() string { return endReasons[x.l.ending().Cause] }
 
 func (x *settler) newEndedStep() *step {
-	return x.l.steps.newStep(callback{kind: endedCallback, text: x.endReason()})
+	s := x.l.steps.newStep(callback{kind: endedCallback, text: x.endReason()})
+	x.l.steps.prepareToStore(s)
+	return s
 }
 
 // saveLastState reports whether the saved state is current. If not, the handler's state cannot be
@@ -105,6 +107,7 @@ func (x *settler) saveLastState() bool {
 	})
 	if err != nil {
 		l.log().Error("cannot save the last state of a match", "error", err)
+		l.tasks.noteSaved() // the match will never ask for them again
 	}
 	return err == nil
 }
@@ -168,6 +171,7 @@ func (x *settler) tryEnded(s *step) error {
 	l.host.endedFailures.Add(1)
 	l.log().Warn("a match's ended has failed", "attempt", s.attempts, "error", err)
 	l.code.closeHandler()
+	l.tasks.undoAfter(l.tasks.saved)
 	l.steps.current = s
 	return cmp.Or(l.keeper.storeNow(l.steps.encodeWithHistory()), err)
 }
@@ -179,11 +183,13 @@ func (x *settler) runEnded(s *step) error {
 			return err
 		}
 	}
-	if h, is := l.handler.(Ruled); !is || !h.Rules().Ends {
+	h, _ := l.handler.(Ruled)
+	hasEnded := h != nil && h.Rules().Ends
+	if l.rules.Ends && !hasEnded {
 		return fault.New(fault.FailedPrecondition, "this version of the match has no ended")
 	}
 	if s.kind != endedCallback {
-		if err := x.finishLastStep(s); err != nil {
+		if err := x.finishLastStep(s); err != nil || !l.rules.Ends {
 			return err
 		}
 	}
@@ -194,15 +200,23 @@ func (x *settler) runEnded(s *step) error {
 	return err
 }
 
-// finishLastStep runs a step that was pending when the match failed to resume, so that Ended's
-// state accounts for its writes. It then turns the step into the one for Ended.
+// finishLastStep runs a step that was pending when the match ended, so that its payments are whole
+// and Ended's state accounts for them. It then turns the step into the one for Ended, if any.
 func (x *settler) finishLastStep(s *step) error {
 	l := x.l
 	_, err := l.steps.run(s)
 	if isUnfinished := l.steps.current != nil; isUnfinished {
 		return err
 	}
-	l.steps.stateIsOld = true
+	if !l.rules.Ends {
+		return nil
+	}
+	if l.handler == nil { // the step has failed, and was undone
+		if err := l.steps.reload(); err != nil {
+			return err
+		}
+	}
+	l.noteChange()
 	if _, err := l.steps.handlerState(); err != nil {
 		return err
 	}

@@ -96,7 +96,8 @@ func (s *Matches) claim(t *grid.Turn, c keyedChange) (claimReply, error) {
 	was, err := s.owned(c.key, c.host, c.epoch)
 	if was != nil && c.epoch == was.epoch+1 {
 		s.put(t, was, record{Entry: was.Entry, host: c.host, epoch: c.epoch, version: 0,
-			checkpoint: was.checkpoint, lobby: was.lobby, closed: was.closed})
+			checkpoint: was.checkpoint, lobby: was.lobby, closed: was.closed,
+			queuedTasks: was.queuedTasks})
 		s.abandonParts(string(c.key))
 		if !was.closed {
 			t.Events().Add(matchMoved, event.ID(c.ID), event.Int(int(c.host.Node())))
@@ -112,11 +113,17 @@ func (s *Matches) update(t *grid.Turn, c keyedChange) error {
 	was, err := s.owned(c.key, c.host, c.epoch)
 	if err == nil && c.version > was.version {
 		// A later update may have displaced this one's parts.
-		if p, _ := s.parts.Get(string(c.key)); c.checkpoint == nil || p.version > c.version {
+		p, _ := s.parts.Get(string(c.key))
+		switch {
+		case c.checkpoint == nil:
 			c.checkpoint = was.checkpoint
-		} else {
+		case p.version > c.version:
+			c.checkpoint = was.checkpoint
+			c.taskList = taskList{}
+		default:
 			s.completeParts(string(c.key), c.version)
 		}
+		c.queueTasks(t, was)
 		c.closed = was.closed
 		s.put(t, was, c.record)
 		if c.seats.size > 0 && !was.closed {
@@ -132,6 +139,7 @@ func (s *Matches) end(t *grid.Turn, c keyedChange) error {
 	if err != nil {
 		return err
 	}
+	c.queueTasks(t, was)
 	s.count(was, -1)
 	s.byKey.Delete(string(c.key))
 	s.setParts(string(c.key), parts{})

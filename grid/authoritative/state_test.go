@@ -14,7 +14,6 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/pack"
-	"github.com/thronggrid/throng/grid/session"
 )
 
 type nowhere struct{}
@@ -22,9 +21,8 @@ type nowhere struct{}
 func (nowhere) Send(grid.Slot, grid.Kind, []byte) {}
 
 func sample(n byte) *change {
-	return &change{record{ID: match.NewID(match.Authoritative, grid.ID{n}), Rate: 10,
-		Module: "m", host: 1, checkpoint: []byte("first")}, []Player{{5, grid.ID{1}, "ann"}},
-		session.Ending{}, seats{}, false}
+	return &change{ID: match.NewID(match.Authoritative, grid.ID{n}), Rate: 10,
+		Module: "m", host: 1, checkpoint: []byte("first"), leave: []Player{{5, grid.ID{1}, "ann"}}}
 }
 
 func apply(s *Matches, kind grid.Kind, body []byte) ([]byte, error) {

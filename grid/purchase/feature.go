@@ -42,6 +42,7 @@ var Feature = grid.Feature{
 	Tables: []*record.Table{
 		Purchases, Subscriptions, deliveries, unacknowledged, tasks, marks, tokens},
 	DeleteUser: deleteUser,
+	Steps:      unendedSteps,
 }
 
 // unchanged prepares a write whose command is the request itself.

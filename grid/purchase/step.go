@@ -8,6 +8,7 @@ import (
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/record"
 	"github.com/thronggrid/throng/grid/script/job"
 )
@@ -28,8 +29,33 @@ type Progress struct {
 func newProgress(calls grid.Calls, now int64) *Progress {
 	p := &Progress{Started: now}
 	calls.Random(p.ID[:])
+	p.ID = grid.RecordStep(p.ID)
 	calls.Random(p.Seed[:])
 	return p
+}
+
+// unendedSteps implements grid.Feature.Steps.
+func unendedSteps(ctx context.Context, records record.Store) (all []grid.ID, _ error) {
+	const pageTasks = 100 // each may have a large history
+	for r := (record.Range{Limit: pageTasks}); ; {
+		page, err := tables.Scan(ctx, records, tasks, r)
+		if err != nil {
+			return nil, err
+		}
+		for _, row := range page.Rows {
+			t, err := parseTask(row)
+			if err != nil {
+				return nil, err
+			}
+			if t.Progress != nil {
+				all = append(all, t.Progress.ID)
+			}
+		}
+		r.After = page.Next
+		if r.After == nil {
+			return all, nil
+		}
+	}
 }
 
 // HasWritten reports whether an earlier run of the task's callback has had an effect.
@@ -84,7 +110,7 @@ func (b *Backlog) Postpone(ctx context.Context, t *Task, cause error) (isUnsettl
 		stored.lease = 0
 		stored.due = now + time.Second.Microseconds()
 		if !errors.Is(cause, job.ErrInterrupted) {
-			stored.noteFailure(cause, now)
+			stored.noteFailure(cause, now, b.Services.Calls.AtLevel(unsettledLevel))
 		}
 		isUnsettled = stored.IsUnsettled()
 		if isUnsettled {
@@ -97,12 +123,12 @@ func (b *Backlog) Postpone(ctx context.Context, t *Task, cause error) (isUnsettl
 	return isUnsettled, err
 }
 
-func (t *Task) noteFailure(cause error, now int64) {
+func (t *Task) noteFailure(cause error, now int64, mayBeUnsettled bool) {
 	t.Failures++
 	t.Failure = job.FailureText(cause)
 	isMessage := t.Notification == nil
 	switch {
-	case isMessage && t.Failures < MessageAttemptsMax:
+	case !mayBeUnsettled, isMessage && t.Failures < MessageAttemptsMax:
 		// A message runs none of the game's code, and waits only for its store.
 		pause := min(time.Second<<min(t.Failures-1, 12), time.Hour)
 		t.due = now + pause.Microseconds()

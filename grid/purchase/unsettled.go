@@ -12,6 +12,10 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
+// unsettledLevel is the feature level from which a task can be unsettled. After a rollback, the
+// older release would never run such a task, nor the later ones of its subject.
+const unsettledLevel = 8
+
 // unsettledDue is the due time of a task that waits for an operator, so that the index finds those
 // tasks. It delays only the later tasks of the same subject.
 const unsettledDue = forever - 1

@@ -133,8 +133,7 @@ func (s *service) issue(
 		limits = limitIDs("trusted "+purpose, x)
 	}
 	limited := false
-	request := grid.StepRequest(ctx).Part(0)
-	isRepeat, err := commit.Once(ctx, s.Services, request, nil, func(tx record.Tx) error {
+	err := s.Records.Update(ctx, func(tx record.Tx) error {
 		rows, err := tx.GetMany(table, tables.Keys(limits)...)
 		entries := []entry{{codeID(purpose, x, m.Code), now + life}}
 		limited = false
@@ -150,9 +149,6 @@ func (s *service) issue(
 		}
 		return err
 	})
-	if isRepeat { // an earlier attempt has issued the code
-		return nil, err
-	}
 	if err == nil && limited {
 		err = fault.New(fault.ResourceExhausted, "user %v has had too many e-mails", x.User)
 	}

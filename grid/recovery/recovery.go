@@ -216,14 +216,7 @@ func (s *service) sendReset(
 	if _, err := account.NewIdentity(account.Email, r.Email); err != nil {
 		return Done{}, err
 	}
-	trusted := c.Server && !c.Script
-	return Done{}, s.queue(ctx, c, r.Language, func(ctx context.Context) (*grid.Mail, error) {
-		x, err := s.owner(ctx, r.Email)
-		if err != nil || x.Email() == "" {
-			return nil, err
-		}
-		return s.issue(ctx, ForReset, x, r.Language, trusted)
-	})
+	return Done{}, s.queue(ctx, c, &mailRequest{address: r.Email, language: r.Language})
 }
 
 func (s *service) sendVerification(
@@ -235,16 +228,11 @@ func (s *service) sendVerification(
 	} else if x.Email() == "" {
 		return Done{}, fault.New(fault.FailedPrecondition, "The account has no e-mail address.")
 	}
-	trusted := c.Server && !c.Script
-	return Done{}, s.queue(ctx, c, r.Language, func(ctx context.Context) (*grid.Mail, error) {
-		return s.issue(ctx, ForVerify, x, r.Language, trusted)
-	})
+	return Done{}, s.queue(ctx, c, &mailRequest{user: x.User, language: r.Language})
 }
 
-func (s *service) queue(
-	ctx context.Context, c *grid.Caller, language string,
-	compose func(context.Context) (*grid.Mail, error),
-) error {
+// queue checks a request for an e-mail, completes it and hands it over.
+func (s *service) queue(ctx context.Context, c *grid.Caller, r *mailRequest) error {
 	if _, none := s.Records.(record.None); none {
 		return record.ErrNone
 	} else if s.Mailer == nil {
@@ -252,10 +240,8 @@ func (s *service) queue(
 	} else if err := cmp.Or(grid.CheckText("language", r.language), s.admit(c)); err != nil {
 		return err
 	}
-	id := grid.StepRequest(ctx)
-	return s.Mailer.Queue(func(ctx context.Context) (*grid.Mail, error) {
-		return compose(grid.WithStepRequest(ctx, id))
-	})
+	r.trusted = c.Server && !c.Script
+	return s.accept(ctx, r)
 }
 
 // accountOf returns the account that a request is about.

@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/internal/tables"
 	"github.com/thronggrid/throng/grid/record"
+	"github.com/thronggrid/throng/grid/record/commit"
 )
 
 // The table holds requests rather than e-mails. A row therefore has no code to steal, and storing
@@ -62,8 +63,9 @@ func (s *service) accept(ctx context.Context, r *mailRequest) error {
 	r.id = hash("request", r.address, string(r.user[:]), strconv.FormatInt(r.created, 10))
 	if s.AtLevel(mailsLevel) {
 		r.expires = r.created + leaseTime.Microseconds()
-		err := s.Records.Update(ctx, func(tx record.Tx) error { return tx.Put(mails, r.row()) })
-		if err != nil {
+		isRepeat, err := commit.Once(ctx, s.Services, grid.StepRequest(ctx).Part(0), nil,
+			func(tx record.Tx) error { return tx.Put(mails, r.row()) })
+		if isRepeat || err != nil {
 			return err
 		}
 	}

@@ -125,9 +125,14 @@ func CheckSpelling(field string, callbacks []string) error {
 // CPU. This rate uses about half a core.
 const matchSteps = 6_000_000
 
+// matchReserve divides a callback's time limit into the part that remains after a call to the
+// server has waited in vain. Running out of time would end the match.
+const matchReserve = 5
+
 // MatchLimits returns the limits for the callbacks of a match with the given tick rate.
 func MatchLimits(l limit.Limits, rate int) limit.Limits {
 	l.Quick = matchSteps / rate
+	l.Reserve = l.Time / matchReserve
 	return l
 }
 

@@ -160,14 +160,6 @@ func (r *Runtime) warnShadowed(k nk.Key, used, ignored *language) {
 		"%[2]s code is called", ignored.Language, used.Language), "for", k.Mode, "name", k.Name)
 }
 
-// RunJob calls the function of a queued job. It is the callback of job.Runner.RunNext.
-func (r *Runtime) RunJob(ctx context.Context, j job.Job) error {
-	if j.Handler == job.MatchTask {
-		return r.runMatchTask(ctx, j)
-	}
-	return r.Set.RunJob(ctx, j)
-}
-
 // jobSteps is the factor by which a job's instruction limit exceeds a normal call's.
 const jobSteps = 10
 

@@ -37,7 +37,6 @@ var notOnce = map[string]string{
 	"http_request": "it is never recorded",
 	"sql_exec":     "a statement in progress is repeated; see TestCallOutside",
 	"sql_query":    "a statement in progress is repeated; see TestCallOutside",
-	"match_signal": "the match does not recognise a resent signal yet",
 }
 
 // TestEveryChangeAppliesOnce makes each changing call from each kind of step, and loses the first reply to each of its

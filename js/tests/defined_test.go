@@ -130,6 +130,38 @@ func TestCallsInATest(t *testing.T) {
 	}
 }
 
+func TestPaymentsInATest(t *testing.T) {
+	const game = `import {defineMatch, serve} from "throng"
+		export const InitModule = serve({game: defineMatch({durable: true, state: () => ({swords: 0}),
+			accept(m, p, {how}) {
+				if (how === "wallet") m.nk.walletUpdate(p.id, {coins: 1})
+				if (how === "task") m.task("pay", p.id)
+				return true
+			},
+			messages: {
+				die: (m, p) => m.task("pay", p.id),
+				buy(m, p) { m.state.swords++; m.send("sword", 1); m.nk.walletUpdate(p.id, {coins: -1}) },
+				gift(m, p) { m.state.swords++; m.nk.walletUpdate(p.id, {coins: 1}); throw new Error("late") },
+				now: () => Date.now(),
+			},
+			tasks: {pay: (nk, id) => nk.walletUpdate(id, {coins: 1})},
+		})})`
+	const setup = `const a = t.player("a"), m = t.play("game", a);`
+	for name, code := range map[string]string{
+		"accept cannot pay": `for (const how of ["wallet", "task"])
+			t.ok(/join/.test(t.throws(() => t.play("game", t.player(how), {options: {how}})).message))`,
+		"a task pays": `t.call(m, a, "die"); t.tick(m); t.call(m, a, "buy"); t.equal(t.state(m).swords, 1)`,
+		"a refused move is undone": `t.throws(() => t.call(m, a, "buy"))
+			t.equal(t.state(m).swords, 0); t.equal(t.messages(m, a), [])`,
+		"one that has paid is not":   `t.throws(() => t.call(m, a, "gift")); t.equal(t.state(m).swords, 1)`,
+		"steps have the test's time": `t.ok(Math.abs(t.call(m, a, "now") - Date.now()) < 1000)`,
+	} {
+		if got := run(t, game, setup+code); got != "" {
+			t.Errorf("%s: %s", name, got)
+		}
+	}
+}
+
 func TestBadDefinitionIsNamed(t *testing.T) {
 	// defineMatch finds the first two mistakes, and the server the others.
 	for definition, field := range map[string]string{
@@ -155,6 +187,7 @@ func TestMistakesInADefinition(t *testing.T) {
 		`{}`:                                                   "state must be a function",
 		`{state() {}, onJoin() {}}`:                            "there is no onJoin",
 		`{state() {}, messages: {step: 1}}`:                    "messages.step must be a function",
+		`{state() {}, tasks: [() => {}]}`:                      "tasks must be an object",
 		`{state() {}, maxPlayers: 0}`:                          "maxPlayers must be a whole number",
 		`{state() {}, tickRate: 100}`:                          "tickRate must be",
 		`{state: () => [], share: (s) => s}`:                   "share must return an object",

@@ -1,6 +1,7 @@
 package sandbox
 
 import (
+	"math/rand/v2"
 	"time"
 
 	"github.com/thronggrid/throng/grid/script/limit"
@@ -34,7 +35,7 @@ type budget struct {
 	waited  bool   // the call has waited since the last check
 	greedy  bool   // the call requested an oversized string or too many values
 	err     error
-	dice    dice
+	seeded  *rand.PCG // nil until the call uses math.randomseed
 
 	// Go counts allocations only per process, so the next two fields overestimate what this script
 	// has allocated.

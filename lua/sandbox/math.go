@@ -70,20 +70,18 @@ func frexp(l *lua.LState) int {
 	return pushNumber(l, fraction) + pushNumber(l, exponent)
 }
 
-// dice is the random source for math.random. A seed from math.randomseed lasts only until the
+// randomSource returns the source of math.random. A seed from math.randomseed lasts only until the
 // current RPC or callback returns. The Lua state may next serve another player, whose random
 // numbers must not be predictable.
-type dice struct{ seeded *rand.PCG }
-
-func (d *dice) Uint64() uint64 {
-	if d.seeded != nil {
-		return d.seeded.Uint64()
+func (s *State) randomSource() rand.Source {
+	if seeded := s.budget.seeded; seeded != nil {
+		return seeded
 	}
-	return rand.Uint64()
+	return &s.Dice
 }
 
 func (s *State) seed(l *lua.LState) int {
-	s.budget.dice.seeded = rand.NewPCG(uint64(int64(checkNumber(l, 1))), 0)
+	s.budget.seeded = rand.NewPCG(uint64(int64(checkNumber(l, 1))), 0)
 	return 0
 }
 

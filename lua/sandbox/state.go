@@ -10,6 +10,7 @@ import (
 	lua "github.com/yuin/gopher-lua"
 
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/script/dice"
 	"github.com/thronggrid/throng/grid/script/limit"
 	"github.com/thronggrid/throng/lua/internal/compile"
 )
@@ -58,7 +59,6 @@ type State struct {
 	base    int  // reachable bytes when SetBaseline was called
 	spoiled bool // a call was aborted, or left too much memory behind
 	kept    kept
-	frozen  *frozen // nil unless Freeze was called
 
 	callClosing *lua.LFunction
 	programs    []*compile.Program // the programs that were loaded before Share was called
@@ -70,6 +70,9 @@ type State struct {
 
 	waitsMu sync.Mutex
 	waits   int // calls of Wait in progress
+
+	Now  func() time.Time // the clock of os.time; the Host's by default
+	Dice dice.Source      // for math.random
 
 	// Binding holds per-state data for the package that implements the script API; see Of.
 	Binding any
@@ -85,7 +88,7 @@ func (h *Host) New(print func(text string)) *State {
 }
 
 func (h *Host) newState() *State {
-	s := &State{host: h, lane: h.cpu.Lane, LState: lua.NewState(lua.Options{
+	s := &State{host: h, Now: h.now, lane: h.cpu.Lane, LState: lua.NewState(lua.Options{
 		CallStackSize: callsMax, MinimizeStackMemory: true, SkipOpenLibs: true,
 		RegistrySize: registersFirst, RegistryMaxSize: registersMax,
 		RegistryGrowStep: registersMax / 8})}

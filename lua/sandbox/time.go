@@ -22,7 +22,7 @@ func (s *State) openTime(t *lua.LTable) {
 }
 
 func (s *State) time(l *lua.LState) int {
-	at := s.now()
+	at := s.Now()
 	if t := l.OptTable(1, nil); t != nil {
 		const needed = -1
 		field := func(name string, otherwise int) int {
@@ -41,7 +41,7 @@ func (s *State) time(l *lua.LState) int {
 }
 
 func (s *State) date(l *lua.LState) int {
-	format, at := strings.TrimPrefix(optString(l, 1, "%c"), "!"), s.now().UTC()
+	format, at := strings.TrimPrefix(optString(l, 1, "%c"), "!"), s.Now().UTC()
 	if l.Get(2) != lua.LNil {
 		at = time.Unix(int64(checkNumber(l, 2)), 0).UTC()
 	}

@@ -99,6 +99,21 @@ func TestFailingCallbackPaysOnceAndWaitsForAnOperator(t *testing.T) {
 	w.waiting(purchase.Apple, 0)
 }
 
+func TestFailingCallbackIsRetriedUntilTheUpgradeIsFinalised(t *testing.T) {
+	w := newWorld(t)
+	w.shards.SetLevel(purchase.GrantLevel - 1)
+	w.subscribe(purchase.Apple, w.period(1))
+	w.pay(errors.New("the callback fails"))
+	w.apple("DID_RENEW", w.period(2))
+	for range job.AttemptsMax {
+		w.skip(time.Hour)
+	}
+	w.want(len(w.callbacks()), fmt.Sprint(job.AttemptsMax+1))
+	w.shards.SetLevel(purchase.GrantLevel)
+	w.skip(time.Hour)
+	w.awaitUnsettled()
+}
+
 func TestRepeatedDiscardSparesTheNextCallback(t *testing.T) {
 	w := newWorld(t)
 	w.subscribe(purchase.Apple, w.period(1))

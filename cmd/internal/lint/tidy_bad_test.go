@@ -35,7 +35,7 @@ var broken = []struct {
 		"imports crypto/rand"},
 	{"clocks and randomness", one("netio/a.go", "package netio\n\nimport \"time\"\n\nvar _ = time.Now()"), ""},
 	{"clocks and randomness", one("grid/a.go", "package grid\n\nimport \"time\"\n\nconst d = time.Second"), ""},
-	{"clocks and randomness", one(clockFile, "package clock\n\nimport \"time\"\n\nvar _ = time.Now()"), ""},
+	{"clocks and randomness", one(realFiles[0], "package clock\n\nimport \"time\"\n\nvar _ = time.Now()"), ""},
 
 	{"mixed conditions", one("shard/a.go", "package shard\n\nvar _ = a && b || c"), "shard/a.go:3: the condition"},
 	{"mixed conditions", one("durable/a.go", "package durable\n\nvar _ = a || b && c"), "mixes && with ||"},

@@ -63,15 +63,16 @@ var clockFuncs = []string{
 	"Now", "Since", "Until", "Sleep", "After", "AfterFunc", "NewTimer", "NewTicker", "Tick",
 }
 
-// clockFile is the file that implements the real clock, so it may call time.Now and similar functions directly.
-const clockFile = "grid/core/clock/clock.go"
+// realFiles implement the real clock and the script engines' random numbers, so they may use those directly.
+var realFiles = []string{"grid/core/clock/clock.go", "grid/script/dice/dice.go"}
 
 // checkClocks forbids direct use of the clock and of randomness in code that the simulation runs.
 func checkClocks(t *tree) []finding {
 	var out []finding
 	for _, s := range t.goFiles() {
 		folder, _, _ := strings.Cut(s.path, "/")
-		if s.isTest() || s.path == clockFile || !slices.Contains([]string{"grid", "shard", "durable"}, folder) {
+		isExempt := s.isTest() || slices.Contains(realFiles, s.path)
+		if isExempt || !slices.Contains([]string{"grid", "shard", "durable"}, folder) {
 			continue
 		}
 		for _, imp := range s.ast.Imports {

@@ -27,7 +27,7 @@ func TestMetricsWhileStarting(t *testing.T) {
 		"throng_connections_closed_total 6", "throng_deliveries 2",
 		"throng_node_problem 13",
 		"throng_records_seconds 2",
-		"throng_requests_total 3"}
+		"throng_requests_total 3", "throng_unsettled 3"}
 	if !slices.Equal(labelled, want) {
 		t.Errorf("the labelled metrics and their numbers of series are %q", labelled)
 	}

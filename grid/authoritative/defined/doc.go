@@ -16,6 +16,7 @@
 //	I5  Timers run in the order of their times, and then of their creation.
 //	I6  No callback of the game runs after the end, except for the one that Conclude prepares.
 //	I7  Each call gets one outcome.
+//	I8  In a durable match, a Failure before any write leaves no state, timer, task or message.
 //
 // # Concurrency and failure
 //

@@ -10,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid/authoritative/roster"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/named"
+	"github.com/thronggrid/throng/grid/script/job"
 )
 
 // idleMax stands for ever, without overflowing when it is added to a time.
@@ -63,7 +64,17 @@ type Match struct {
 	game     Game
 	host     authoritative.Dispatcher
 	failures failureLog
-	inputs   Inputs // of the running tick
+	room     *job.Room
+
+	inputs    Inputs // of the running tick
+	nextInput int
+	isPaused  bool
+
+	undoable  Undoable
+	changes   int    // how many calls may have changed the game
+	saved     []byte // the game's current state, if that is known
+	undo      undoPoint
+	isUndoing bool
 
 	roster  *roster.Roster
 	players []*player // in the order in which they joined
@@ -73,9 +84,7 @@ type Match struct {
 	timers    []Timer // the next one first
 	lastTimer int     // the highest Timer.ID
 
-	hadEnded  bool // before it was restored
-	wasEmpty  bool // and for lack of players
-	endsSoon  bool // see Restored
+	wasEmpty  bool // it had ended for lack of players before it was restored
 	hasCalled bool // the handler has been called since it was restored
 }
 
@@ -84,13 +93,17 @@ type Options struct {
 	Game Game
 	Host authoritative.Dispatcher
 	Log  *slog.Logger
+	Room *job.Room // may be nil
+	// Undoable is the game of a durable match, and nil for a plain one.
+	Undoable Undoable
 }
 
 // New returns a match that continues from a state, which is zero for a new match.
 func New(o Options, s State) *Match {
 	m := &Match{Time: s.Time, Ended: s.Ended, game: o.Game, host: o.Host,
+		room: o.Room, undoable: o.Undoable,
 		failures: failureLog{log: o.Log}, roster: o.Host.Roster(), byUser: map[string]*player{},
-		checked: math.MaxUint64, timers: s.Timers, hadEnded: s.Ended, wasEmpty: s.Empty}
+		checked: math.MaxUint64, timers: s.Timers, wasEmpty: s.Empty}
 	m.restorePlayers(s.Players)
 	for _, t := range s.Timers {
 		m.lastTimer = max(m.lastTimer, t.ID)
@@ -106,16 +119,21 @@ func (m *Match) Save() State {
 }
 
 // End ends the match after the current callback.
-func (m *Match) End() { m.Ended = true }
-
-// Restored must follow the game's callback for a restored match. If that has ended the match, the
-// end waits for an unfinished callback, whose payments the state does not show yet.
-func (m *Match) Restored() {
-	hasJustEnded := m.Ended && !m.hadEnded
-	if hasJustEnded && m.host.HasUnfinishedStep() {
-		m.Ended = false
-		m.endsSoon = true
+func (m *Match) End() {
+	if !m.ignoresChanges() {
+		m.Ended = true
 	}
+}
+
+// ignoresChanges reports whether the game's restore is running only to rebuild what was not saved.
+// Its timers, tasks, kicks and end are ignored then. Before an unfinished callback, they would
+// change what that does, or miss its payments, so the match is restored again afterwards.
+func (m *Match) ignoresChanges() bool {
+	if !m.hasCalled && m.host.HasUnfinishedStep() {
+		m.host.RestoreAgain()
+		return true
+	}
+	return m.isUndoing
 }
 
 // Conclude prepares the game's callback for the end. It turns the server's reason into the game's.
@@ -134,16 +152,15 @@ func (m *Match) Conclude(reason string) string {
 func (m *Match) Advance() {
 	m.Time += m.host.Passed().Milliseconds()
 	m.game.SetTime(m.Time)
-	if m.endsSoon && m.hasCalled { // the first call was the unfinished one
-		m.End()
-	}
 	m.hasCalled = true
+	m.undo = undoPoint{}
+	m.saved = m.host.SavedState()
 }
 
 // idle returns how long nothing is due, unless a player acts or loses a seat.
 func (m *Match) idle() time.Duration {
 	switch {
-	case m.Ended || m.endsSoon:
+	case m.Ended:
 		return 0
 	case len(m.timers) == 0:
 		return idleMax
@@ -155,12 +172,24 @@ func (m *Match) idle() time.Duration {
 // Tick runs the messages, the timers that are due, and then the game's own tick.
 func (m *Match) Tick(inputs Inputs) {
 	m.inputs = inputs
+	m.nextInput = 0
 	m.removeLeavers()
-	for i := range inputs.Len() {
-		m.receive(i)
+	m.Resume()
+}
+
+// Resume continues a tick after Pause.
+func (m *Match) Resume() {
+	m.isPaused = false
+	for m.nextInput < m.inputs.Len() {
+		m.nextInput++
+		m.receive(m.nextInput - 1)
+		if m.isPaused {
+			return
+		}
 	}
 	m.runTimers()
 	if !m.Ended {
+		m.noteChange()
 		m.game.Tick()
 	}
 }
@@ -173,6 +202,7 @@ func (m *Match) receive(i int) {
 	case m.byUser[user] == nil || !m.roster.IsPlaying(session):
 		m.refuse(i, "the player has no seat in the match")
 	default:
+		m.beforeRefusable(user)
 		name, failure := m.inputs.Deliver(i, user)
 		if failure != nil {
 			m.Fail(user, name, m.callOf(i), failure)
@@ -203,6 +233,7 @@ func (m *Match) Answer(call int, message []byte) { m.host.Answer(call, named.Suc
 // Fail tells a player that a message or a call has failed.
 func (m *Match) Fail(user, name string, call int, f *Failure) {
 	m.failures.note("a message", name, f)
+	m.undoRefused(user)
 	if call != NoCall {
 		m.host.Answer(call, named.Failure(f.Text))
 	} else if session, found := m.SessionOf(user); found {

@@ -108,9 +108,11 @@ func (m *Match) Attempt(p Presence) (accepted bool, reason string) {
 	if m.byUser[p.User] != nil {
 		return true, ""
 	}
+	m.beforeRefusable(p.User)
 	accepted, reason, failure := m.game.Accept(m.newPlayer(p))
 	if failure != nil {
 		m.failures.note("accept", "", failure)
+		m.undoRefused(p.User)
 		return false, failure.Text
 	}
 	return accepted, reason
@@ -124,6 +126,7 @@ func (m *Match) Join(all []Presence) {
 			continue
 		}
 		m.host.KeepOnly(p.Session)
+		m.noteChange()
 		if known := m.byUser[p.User]; known != nil {
 			known.Name = p.Name
 			m.game.PutPlayer(known.Player)
@@ -139,6 +142,7 @@ func (m *Match) add(p Presence) {
 	if m.Ended {
 		return
 	}
+	m.beforeRefusable(p.User)
 	if failure := m.game.Join(p.User); failure != nil {
 		m.FailJoin(p.User, failure)
 	}
@@ -151,6 +155,8 @@ func (m *Match) FailJoin(user string, failure *Failure) {
 	if p == nil {
 		return
 	}
+	m.undoRefused(user)
+	m.noteChange()
 	session := m.roster.SessionOf(p.id)
 	m.reject(session, "join", failure.Text) // Nakama's SDKs get no reason for a kick
 	m.host.FailJoin(session, failure.Text)
@@ -170,6 +176,7 @@ func (m *Match) setAway(p *player, away bool) {
 		return
 	}
 	p.Away = away
+	m.noteChange()
 	m.game.PutPlayer(p.Player)
 	switch {
 	case m.Ended:
@@ -193,7 +200,7 @@ func (m *Match) Leave(user string) {
 
 // Kick makes a player leave after the current callback.
 func (m *Match) Kick(user string) {
-	if p := m.byUser[user]; p != nil {
+	if p := m.byUser[user]; p != nil && !m.ignoresChanges() {
 		p.isKicked = true
 		m.host.KickUser(p.id)
 	}
@@ -214,6 +221,7 @@ func (m *Match) removeLeavers() {
 }
 
 func (m *Match) remove(p *player) {
+	m.noteChange()
 	m.forget(p)
 	if m.Ended {
 		m.game.DropPlayer(p.User)

@@ -19,6 +19,9 @@ type Timer struct {
 // After schedules a timer, and returns its ID. The seconds must not be negative or NaN.
 func (m *Match) After(seconds float64, name string) (id int) {
 	m.lastTimer++
+	if m.ignoresChanges() {
+		return m.lastTimer
+	}
 	t := Timer{At: TimeOf(float64(m.Time) + seconds*1000), Name: name, ID: m.lastTimer}
 	later := sort.Search(len(m.timers), func(i int) bool { return m.timers[i].At > t.At })
 	m.timers = slices.Insert(m.timers, later, t)
@@ -33,6 +36,9 @@ func TimeOf(milliseconds float64) int64 { return int64(math.Round(min(millisecon
 
 // Cancel removes the pending runs of a timer, and returns their IDs.
 func (m *Match) Cancel(name string) (ids []int) {
+	if m.ignoresChanges() {
+		return nil
+	}
 	for _, t := range m.timers {
 		if t.Name == name {
 			ids = append(ids, t.ID)
@@ -52,6 +58,7 @@ func (m *Match) runTimers() {
 		}
 		t := m.timers[0]
 		m.timers = m.timers[1:]
+		m.noteChange()
 		m.game.Timer(t)
 	}
 }

@@ -134,6 +134,15 @@ func (r *Roster) Clone() *Roster {
 	return &c
 }
 
+// GoBackTo undoes all changes since a Clone. The version still grows, so that it never repeats.
+func (r *Roster) GoBackTo(clone *Roster) {
+	version := r.version
+	*r = *clone.Clone()
+	if version != clone.version {
+		r.version = version + 1
+	}
+}
+
 // Version changes whenever the players, the seats or the lock do.
 func (r *Roster) Version() uint64 { return r.version }
 

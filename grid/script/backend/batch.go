@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/bundle"
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/purchase"
-	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/grid/wallet"
 )
@@ -39,10 +39,9 @@ type BatchResult struct {
 }
 
 // skipped returns a function that reports whether a wallet change is left out because it has no
-// amounts and nothing to tell the ledger. Modules read a wallet with such a change. A job leaves
-// out all changes without amounts, because its request must match what any release recorded.
+// amounts and nothing to tell the ledger. Modules read a wallet with such a change.
 func (c Client) skipped(ctx context.Context) func(wallet.Change) bool {
-	notes := c.Script && !job.Recorded(ctx)
+	notes := c.Script && !c.usesOldForm(ctx)
 	return func(c wallet.Change) bool {
 		return len(c.Amounts) == 0 && (!notes || c.NoLedger || len(c.Metadata) <= len("{}"))
 	}
@@ -57,6 +56,9 @@ func (c Client) Commit(ctx context.Context, b *Batch) (result BatchResult, err e
 	}
 	walletsStart := len(parts)
 	changes := slices.DeleteFunc(slices.Clone(b.Wallets), c.skipped(ctx))
+	if err := authoritative.CheckPayment(ctx); err != nil && len(changes) > 0 {
+		return result, err
+	}
 	result.Whole = c.asksWhole(ctx, changes)
 	for chunk := range slices.Chunk(changes, wallet.ChangesMax) {
 		if q := (&wallet.UpdateRequest{Changes: chunk}); b.replacement != nil {

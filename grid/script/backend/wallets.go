@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/nakama/alias"
 	"github.com/thronggrid/throng/grid/pack"
@@ -36,6 +37,9 @@ func (c Client) asksWhole(ctx context.Context, changes []wallet.Change) bool {
 
 // UpdateWallets applies up to wallet.ChangesMax non-empty changes atomically.
 func (c Client) UpdateWallets(ctx context.Context, changes []wallet.Change) (BatchResult, error) {
+	if err := authoritative.CheckPayment(ctx); err != nil {
+		return BatchResult{}, err
+	}
 	q := &wallet.UpdateRequest{Changes: changes}
 	if c.asksWhole(ctx, changes) {
 		r, err := Do(ctx, c, updateWhole, wholeRequest{q})
@@ -45,11 +49,15 @@ func (c Client) UpdateWallets(ctx context.Context, changes []wallet.Change) (Bat
 	return BatchResult{Wallets: r.Wallets}, err
 }
 
-// SkipLedger keeps changes out of the ledger. A job always writes the ledger, because its request
-// must match the one that any release recorded.
-func SkipLedger(ctx context.Context, changes []wallet.Change) {
+// usesOldForm reports whether a step's request must match the one that level 7 has recorded.
+func (c Client) usesOldForm(ctx context.Context) bool {
+	return !c.Calls.AtLevel(grid.StepIDsLevel) && job.Recorded(ctx)
+}
+
+// SkipLedger keeps changes out of the ledger.
+func (c Client) SkipLedger(ctx context.Context, changes []wallet.Change) {
 	for i := range changes {
-		changes[i].NoLedger = !job.Recorded(ctx)
+		changes[i].NoLedger = !c.usesOldForm(ctx)
 	}
 }
 
@@ -160,7 +168,7 @@ func LedgerID(user grid.ID, e *wallet.Entry) string {
 // ErrLedgerID is returned by Annotate for an ID that LedgerID cannot have returned.
 var ErrLedgerID = fault.New(fault.InvalidArgument, "expects a valid id")
 
-// Annotate adds to the metadata of a ledger entry. In a job it replaces the metadata.
+// Annotate adds to the metadata of a ledger entry.
 func (a *API) Annotate(ctx context.Context, id, metadata string) (grid.ID, wallet.Entry, error) {
 	name, digits, _ := strings.Cut(id, ".")
 	user, _ := grid.ParseID(name)
@@ -171,7 +179,7 @@ func (a *API) Annotate(ctx context.Context, id, metadata string) (grid.ID, walle
 	} else if number == 0 || LedgerID(user, &wallet.Entry{Number: number}) != id {
 		return user, wallet.Entry{}, ErrLedgerID
 	}
-	r.Metadata, r.Merge = metadata, !job.Recorded(ctx)
+	r.Metadata, r.Merge = metadata, !a.usesOldForm(ctx)
 	reply, err := Do(ctx, a.Client, wallet.Annotate, &r)
 	return cmp.Or(reply.User, user), reply.Entry, err
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/thronggrid/throng/grid/leaderboard"
@@ -21,7 +22,8 @@ var boardJobs = []string{job.BoardReset, job.TournamentEnd, job.TournamentReset}
 
 // IsJob reports whether a function runs as a job, which has higher limits than other calls.
 func IsJob(k nk.Key) bool {
-	return k.Mode == job.Scheduled || k.Mode == turn.JobEnded || slices.Contains(boardJobs, k.Mode)
+	return k.Mode == job.Scheduled || k.Mode == turn.JobEnded || k.Mode == job.MatchTask ||
+		slices.Contains(boardJobs, k.Mode)
 }
 
 // Plan returns the job handlers and schedules that the modules need.
@@ -49,6 +51,8 @@ func (s *Set) RunJob(ctx context.Context, j job.Job) error {
 		return s.settle(ctx, j.Subject)
 	case turn.JobEnded:
 		return s.ended(ctx, j)
+	case job.MatchTask:
+		return s.task(ctx, j)
 	case job.Scheduled:
 		return s.runJob(ctx, j, j.Subject,
 			func(vm nk.VM) ([]any, error) { return (&Due{At: j.At}).arguments(vm), nil })
@@ -65,6 +69,17 @@ func (s *Set) RunJob(ctx context.Context, j job.Job) error {
 		}
 		return due.arguments(vm), nil
 	})
+}
+
+// task runs a match's task. Its function gets the task's data.
+func (s *Set) task(ctx context.Context, j job.Job) error {
+	name, _, _ := strings.CutLast(j.Subject, "/") // without the match's id
+	if !s.Registered[nk.Key{Mode: j.Handler, Name: name}] {
+		// The task is owed, so an operator must decide.
+		return fmt.Errorf("the active version of the modules has no task %s", name)
+	}
+	return s.runJob(ctx, j, name,
+		func(nk.VM) ([]any, error) { return []any{nk.JSON(j.Data)}, nil })
 }
 
 // Due describes a job to its function. For a schedule, only At is set.

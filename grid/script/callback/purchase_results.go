@@ -91,7 +91,8 @@ func (f *resultFields) purchase(subscription bool) purchase.Purchase {
 	} else {
 		p.Transaction = f.text("transaction_id")
 		units := f.field("quantity", nk.KindNumber).Number
-		f.expect(units >= 0 && units == float64(int32(units)), "quantity", "a whole number")
+		isWhole := units == float64(int32(units))
+		f.expect(isWhole && units >= 0, "quantity", "a whole number, at least 0")
 		p.SetUnits(int(units))
 	}
 	if name := f.text("environment"); name != "" {

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -50,6 +51,12 @@ type recorder struct {
 func (w *World) openMatch(
 	module string, id grid.ID, d authoritative.Dispatcher,
 ) (_ authoritative.Handler, err error) {
+	// The host replaces the handler after it has undone a failed callback.
+	all := w.recorders()
+	if i := slices.IndexFunc(all, func(r *recorder) bool { return r.id == id }); i >= 0 {
+		all[i].Handler, err = w.Runtime.OpenMatch(module, id, all[i])
+		return all[i], err
+	}
 	r := &recorder{Dispatcher: d, id: id, clock: &w.clock,
 		passedAt: w.clock.Micros(), steppedAt: w.clock.Micros(),
 		unread: make(map[grid.ID][]match.DataEvent)}
@@ -189,6 +196,23 @@ func (r *recorder) SetLocked(locked bool) {
 func (r *recorder) SetLabel(label string) {
 	r.settings.Label = label
 	r.Dispatcher.SetLabel(label)
+}
+
+// PrepareUndo also takes back what the recorder has noted.
+func (r *recorder) PrepareUndo() func() bool {
+	undoHost := r.Dispatcher.PrepareUndo()
+	before := *r
+	before.unread = maps.Clone(r.unread)
+	return func() bool {
+		if !undoHost() {
+			return false
+		}
+		r.unread = maps.Clone(before.unread)
+		r.bytes = before.bytes
+		r.result = before.result
+		r.settings.Label = before.settings.Label
+		return true
+	}
 }
 
 func (r *recorder) Broadcast(e match.DataEvent, to []grid.SessionID) {

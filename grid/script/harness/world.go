@@ -80,7 +80,8 @@ func (w *World) start(o Options, archive []byte) error {
 	w.Runtime = script.NewEngine(o.Scripts).New(o.Modules)
 	// The host has a clock of its own that never moves, so matches tick only in Host.Step.
 	w.host = authoritative.NewHost(authoritative.Options{Cluster: authoritative.Alone{},
-		Clock: new(manualClock), Log: log, Open: w.openMatch, Rules: w.Runtime.MatchRules})
+		Clock: new(manualClock), Now: o.Scripts.Now, Log: log,
+		Open: w.openMatch, Rules: w.Runtime.MatchRules})
 	w.matchmaker = matchmaker.Options{Clock: &w.clock, Log: log, Hooks: w.Runtime.Matchmaker}
 	w.calls = w.shards.Client(func(s *grid.Services) {
 		w.indexes = index.New(index.Options{Records: s.Records, Clock: &w.clock, Log: log})
@@ -91,7 +92,7 @@ func (w *World) start(o Options, archive []byte) error {
 		w.calls.SetStateLimits(*o.StateLimits)
 	}
 	w.matchmaker.Calls = w.calls
-	w.host.Connect(w.calls)
+	w.host.Connect(scriptCalls{w.calls, w})
 	w.stores.providers = w.Runtime.PurchaseProviders
 	logins, err := o.Logins(w.calls)
 	if err == nil {

@@ -26,9 +26,30 @@ type historyKey struct{}
 
 // historyOf returns the history of the job running in ctx, or nil outside a job.
 func historyOf(ctx context.Context) *history {
-	j, _ := ctx.Value(historyKey{}).(*history)
-	return j
+	switch v := ctx.Value(historyKey{}).(type) {
+	case *history:
+		return v
+	case Opener:
+		if run := v.Open(); run != nil {
+			return run.history
+		}
+	}
+	return nil
 }
+
+// Opener begins a run only when its step makes a call, for steps that rarely do.
+type Opener interface {
+	// Open returns the same run each time, and nil once the step has ended.
+	Open() *Run
+}
+
+// WithOpener returns a context whose calls belong to the Opener's run.
+func WithOpener(ctx context.Context, o Opener) context.Context {
+	return context.WithValue(ctx, historyKey{}, o)
+}
+
+// IsKey reports whether a context's key is the one for the step to which its calls belong.
+func IsKey(key any) bool { return key == historyKey{} }
 
 // Recorded reports whether calls with ctx are recorded in a job's history.
 func Recorded(ctx context.Context) bool { return historyOf(ctx) != nil }
@@ -125,7 +146,7 @@ func (j *history) read(
 		return before.reply, before.err
 	}
 	isRetry := false
-	reply, err := j.await(ctx, stalledAfter, func(ctx context.Context) ([]byte, error) {
+	reply, err := j.await(ctx, false, func(ctx context.Context) ([]byte, error) {
 		if isRetry {
 			j.saveAnswer(ctx)
 		}

@@ -2,7 +2,9 @@ package job
 
 import (
 	"context"
+	"errors"
 	"sync"
+	"sync/atomic"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
@@ -43,6 +45,8 @@ type history struct {
 	persist func(ctx context.Context, entries []byte) error
 	journal *Journal
 	running context.Context
+	effects atomic.Int64 // see Run.Effects
+	gaveUp  atomic.Bool  // the function has seen a transient error; see Journal.IsImpatient
 
 	mu      sync.Mutex
 	reads   map[uint64][]answer // recorded replies not yet replayed, by request hash
@@ -109,11 +113,7 @@ func readEntries(encoded []byte) (all []entry, _ error) {
 }
 
 // load indexes the reads and writes that earlier runs of the job recorded.
-func (j *history) load(encoded []byte, version uint64) error {
-	entries, err := readEntries(encoded)
-	if err != nil {
-		return err
-	}
+func (j *history) load(entries []entry, version uint64) {
 	j.reads = make(map[uint64][]answer)
 	if len(entries) == 0 {
 		j.noteAnswer(entryBegin, version, nil, nil)
@@ -141,7 +141,6 @@ func (j *history) load(encoded []byte, version uint64) error {
 	}
 	j.course.Before = len(byNumber)
 	j.course.Left = len(byNumber)
-	return nil
 }
 
 func readAnswer(in *pack.Cursor) answer {
@@ -157,7 +156,8 @@ func readAnswer(in *pack.Cursor) answer {
 // queue's slot before the job's next write.
 func (j *history) noteAnswer(what, key uint64, reply []byte, err error) {
 	// An interruption cancels the calls that follow it, and the next run must not see their errors.
-	isInterrupted := j.running.Err() != nil
+	// It must not wait for another match again, though.
+	isInterrupted := j.running.Err() != nil && !errors.Is(err, ErrUnanswered)
 	isFinalError := err != nil && !isTransient(err) && !isInterrupted
 	if err == nil || isFinalError {
 		j.buffer(what, key, reply, err)

@@ -136,12 +136,15 @@ func (s Schedule) after(stamp int64) int64 {
 }
 
 func (s *Jobs) enqueue(t *grid.Turn, j Job) error {
-	if t.FeatureLevel < stepLevel {
-		j.Data = ""
-	} else if j.Handler == MatchTask || j.Handler == TurnDue {
+	hasSteps := t.FeatureLevel >= stepLevel
+	// A MatchTask is sent only after the upgrade is finalised, but this shard's level may lag.
+	if j.Handler == MatchTask || hasSteps && j.Handler == TurnDue {
 		// If a deploy has removed their code, these jobs fail and tell an operator so.
 		s.add(j, t.FeatureLevel)
 		return nil
+	}
+	if !hasSteps {
+		j.Data = ""
 	}
 	err := checkName(j.Subject, subjectBytesMax)
 	if err == nil && slices.Contains(s.plan.Handlers, j.Handler) {

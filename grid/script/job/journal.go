@@ -20,6 +20,10 @@ type Journal struct {
 	Store func(added []byte) error
 	// IsOwner is asked while a call waits for a service, and interrupts the run by returning false.
 	IsOwner func() bool
+	// IsImpatient lets the function see a transient error, unless a write may have applied. If the
+	// function then fails, the run counts as interrupted. It must be false if the step has run
+	// before.
+	IsImpatient bool
 
 	isNeverRetried bool // a job below stepLevel, whose history has no entryEffect
 }
@@ -36,8 +40,20 @@ type Journal struct {
 func (r Runner) Run(
 	ctx context.Context, journal *Journal, version uint64, do func(context.Context) error,
 ) error {
+	run := r.Begin(ctx, journal, version)
+	defer run.history.stop(nil) // also after a panic
+	return run.End(do(run.Context()))
+}
+
+// Run is one run of a step.
+type Run struct {
+	history *history
+	ctx     context.Context
+}
+
+// Begin is the first half of Runner.Run. The caller must call End.
+func (r Runner) Begin(ctx context.Context, journal *Journal, version uint64) *Run {
 	running, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
 	j := &history{retrier: &retrier{Runner: r}, stop: stop, client: journal.ID,
 		journal: journal, running: running}
 	j.persist = func(_ context.Context, added []byte) error {
@@ -52,38 +68,59 @@ func (r Runner) Run(
 		}
 		return err
 	}
-	journal.Entries = completeEntries(journal.Entries)
-	if err := j.load(journal.Entries, version); err != nil {
-		return err
-	}
-	failed := do(context.WithValue(running, historyKey{}, j))
-	unsaved := j.finish()
+	var entries []entry
+	entries, journal.Entries = completeEntries(journal.Entries)
+	j.load(entries, version)
+	return &Run{j, context.WithValue(running, historyKey{}, j)}
+}
+
+// Context returns the context for the step's calls. It ends if the run is interrupted.
+func (r *Run) Context() context.Context { return r.ctx }
+
+// Effects returns how many of the run's writes have applied so far, or may have.
+func (r *Run) Effects() int { return int(r.history.effects.Load()) }
+
+// End is the second half of Runner.Run, given the function's error.
+func (r *Run) End(failed error) error {
+	j := r.history
+	defer j.stop(nil)
+	journal := j.journal
+	journal.Entries = append(journal.Entries, j.finish()...)
 	switch {
-	case running.Err() != nil:
-		journal.Entries = append(journal.Entries, unsaved...)
-		return fmt.Errorf("%w: %w", ErrInterrupted, context.Cause(running))
-	case failed != nil && j.waited.Load():
-		journal.Entries = append(journal.Entries, unsaved...)
+	case j.running.Err() != nil:
+		return fmt.Errorf("%w: %w", ErrInterrupted, context.Cause(j.running))
+	case failed == nil:
+		return nil
+	case j.gaveUp.Load():
+		journal.Entries = throughLastEffect(journal.Entries)
+		return fmt.Errorf("%w: %w", ErrInterrupted, errGaveUp)
+	case j.waited.Load():
 		return fmt.Errorf("%w: %w", ErrInterrupted, errWaited)
-	case failed != nil:
-		journal.Entries = throughLastEffect(append(journal.Entries, unsaved...))
 	}
+	journal.Entries = throughLastEffect(journal.Entries)
 	return failed
 }
 
 var (
 	errWaited   = errors.New("it has waited for the grid or the database")
+	errGaveUp   = errors.New("it has failed while the grid or the database was unavailable")
 	errNotOwner = errors.New("another node continues")
 )
 
 // stalledAfter tells a read that has hung from one that an endless loop makes at its time limit.
 const stalledAfter = time.Second
 
-// await is like retry, but outlasts ctx. It then interrupts the run if the call has taken at least
-// the given time.
+// await is like retry, but outlasts ctx. It then interrupts the run, unless the call was a quick
+// read.
 func (j *history) await(
-	ctx context.Context, long time.Duration, send func(context.Context) ([]byte, error),
+	ctx context.Context, isWrite bool, send func(context.Context) ([]byte, error),
 ) ([]byte, error) {
+	if j.journal.IsImpatient {
+		reply, err := j.tryOnce(ctx, isWrite, send)
+		if err == nil || !isTransient(err) {
+			return reply, err
+		}
+	}
 	patient, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
 	defer context.AfterFunc(j.running, cancel)()
@@ -95,11 +132,34 @@ func (j *history) await(
 		}
 		return reply, err
 	})
-	hasWaited := j.Clock.Micros()-began >= long.Microseconds()
+	hasWaited := isWrite || j.Clock.Micros()-began >= stalledAfter.Microseconds()
 	if ctx.Err() != nil && hasWaited {
 		j.stop(errWaited)
 	}
 	return reply, err
+}
+
+// tryOnce makes a call of an impatient run. Its error is transient only if a write may have
+// applied.
+func (j *history) tryOnce(
+	ctx context.Context, isWrite bool, send func(context.Context) ([]byte, error),
+) ([]byte, error) {
+	if ctx.Err() != nil {
+		j.gaveUp.Store(true)
+		return nil, errNoTimeLeft
+	}
+	try, cancel := context.WithTimeout(ctx, tryMax)
+	defer cancel()
+	defer context.AfterFunc(j.running, cancel)()
+	reply, err := send(try)
+	if err == nil || !isTransient(err) {
+		return reply, err
+	}
+	if isWrite && fault.Of(err).Unknown {
+		return nil, err
+	}
+	j.gaveUp.Store(true)
+	return nil, givenUp{err}
 }
 
 // saveAnswer stores the reply to the latest write before a long wait, because the write's request
@@ -123,13 +183,13 @@ func (j *history) finish() (unsaved []byte) {
 	return unsaved
 }
 
-// completeEntries returns a copy of a history, without an entry that was stored only in part.
-func completeEntries(history []byte) (complete []byte) {
-	entries, _ := readEntries(history)
+// completeEntries decodes and copies a history, without an entry that was stored only in part.
+func completeEntries(history []byte) (entries []entry, complete []byte) {
+	entries, _ = readEntries(history)
 	for _, e := range entries {
 		complete = append(complete, e.encoded...)
 	}
-	return complete
+	return entries, complete
 }
 
 // throughLastEffect returns the part of a history that must not run again.
@@ -148,7 +208,8 @@ func throughLastEffect(history []byte) (kept []byte) {
 			written++
 		}
 		mayHaveWritten := e.what == entryWrite && !refused[written]
-		hasWritten := e.what == entryAnswer && !refused[e.key]
+		// The next run sends an unanswered write again, which gets the answer if there is one now.
+		hasWritten := e.what == entryAnswer && !refused[e.key] && !errors.Is(e.err, ErrUnanswered)
 		if mayHaveWritten || hasWritten || e.what == entryEffect || e.what == entryBegin {
 			keptEntries = i + 1
 		}

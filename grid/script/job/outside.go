@@ -10,6 +10,16 @@ func CallOutside(ctx context.Context, name string, call func() ([]byte, error)) 
 	if j == nil {
 		return call()
 	}
+	reply, err := j.callOutside(ctx, name, call)
+	if err == nil {
+		j.effects.Add(1)
+	}
+	return reply, err
+}
+
+func (j *history) callOutside(
+	ctx context.Context, name string, call func() ([]byte, error),
+) ([]byte, error) {
 	key := keyOf(0, nil, []byte(name))
 	if before, found := j.recall(key); found {
 		return before.reply, before.err

@@ -22,6 +22,17 @@ type unanswered struct{ error }
 
 func (e unanswered) Unwrap() error { return e.error }
 
+// givenUp wraps a transient error that the step's function gets; see Journal.IsImpatient.
+type givenUp struct{ error }
+
+func (e givenUp) Unwrap() error { return e.error }
+
+var errNoTimeLeft = givenUp{fault.New(fault.DeadlineExceeded, "no time is left for the call")}
+
+// ErrUnanswered ends a step's wait for a match, which may be waiting for that step.
+var ErrUnanswered = &fault.Error{Code: fault.Aborted, Unknown: true, Reason: "match.no_answer",
+	Message: "the match has not answered in time, and may yet handle the signal"}
+
 // tryMax is the timeout of one attempt of a call.
 const tryMax = 10 * time.Second
 
@@ -52,6 +63,9 @@ func (r *retrier) retry(
 func isTransient(err error) bool {
 	e := fault.Of(err)
 	if e.Code == fault.Internal || ReplyDropped(err) || errors.Is(err, grid.ErrForgotten) {
+		return false
+	}
+	if errors.Is(err, ErrUnanswered) || errors.As(err, new(givenUp)) {
 		return false
 	}
 	return e.Retry > 0 || e.Unknown || e.Code == fault.Unavailable

@@ -8,7 +8,7 @@ var _ grid.StepState = (*Jobs)(nil)
 func (s *Jobs) Steps() (clients []grid.ID) {
 	s.byID.Scan(func(id uint64, w *waiting) bool {
 		if len(w.history) > 0 {
-			c := claim{Job: w.Job, leaseID: leaseID{id: id}}
+			c := claim{Job: w.Job, id: id}
 			clients = append(clients, c.clientID())
 		}
 		return true

@@ -56,6 +56,15 @@ func TestFailingSchedulePausesAtItsLimit(t *testing.T) {
 	}
 }
 
+func TestTaskIsKeptWhileTheLevelLags(t *testing.T) {
+	q := newQueue(Plan{})
+	task := Job{MatchTask, "poker/pay/match", 5, "data"}
+	_ = q.enqueue(&grid.Turn{FeatureLevel: stepLevel - 1}, task)
+	if got, err := q.find(jobID{1}); got.Job != task {
+		t.Errorf("got %+v, %v", got, err)
+	}
+}
+
 func TestUnsettledTurnIsRetriedByItsMatch(t *testing.T) {
 	q := newQueue(Plan{})
 	for range 3 {
@@ -74,7 +83,7 @@ func TestFullListRefusesWorkAndDropsNone(t *testing.T) {
 	q := newQueue(Plan{})
 	for id := range uint64(UnsettledMax) {
 		q.last++
-		q.put(id+1, &waiting{Job: Job{Handler: MatchTask}, failures: AttemptsMax, isUnsettled: true})
+		q.put(id+1, &waiting{Handler: MatchTask, failures: AttemptsMax, isUnsettled: true})
 	}
 	_ = q.enqueue(q.now, Job{Handler: MatchTask, Subject: "late", Data: "\xff"})
 	l, _ := q.load(loadQuery{})

@@ -125,6 +125,14 @@ func (j *history) borrowOrSend(
 // send executes the write w, unless the job's history already has its reply. In that case send
 // returns the recorded reply.
 func (j *history) send(ctx context.Context, by grid.Caller, w *write) ([]byte, error) {
+	reply, err := j.answerTo(ctx, by, w)
+	if err == nil || fault.Of(err).Unknown {
+		j.effects.Add(1)
+	}
+	return reply, err
+}
+
+func (j *history) answerTo(ctx context.Context, by grid.Caller, w *write) ([]byte, error) {
 	if w.answer != nil {
 		return w.reply, w.err
 	}
@@ -139,10 +147,10 @@ func (j *history) send(ctx context.Context, by grid.Caller, w *write) ([]byte, e
 		id.Low = o.number
 	}
 	isRetry := false
-	reply, err := j.await(ctx, 0, func(ctx context.Context) ([]byte, error) {
+	reply, err := j.await(ctx, true, func(ctx context.Context) ([]byte, error) {
 		// If this process was paused since the last attempt, another node may have finished the
 		// step, and the stores may have dropped its request ids.
-		if isRetry && j.journal != nil && !j.journal.IsOwner() {
+		if isRetry && !j.journal.IsOwner() {
 			return nil, errNotResent
 		}
 		isRetry = true

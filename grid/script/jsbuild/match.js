@@ -5,7 +5,7 @@ const TICK_RATE = 20;
 const SHARE_RATE = 20; // for matches that tick at least twice as often
 
 const FUNCTIONS = "state restore accept join leave away back ended tick signal share shareWith".split(" ");
-const TABLES = ["messages", "timers"];
+const TABLES = ["messages", "timers", "tasks"];
 const OPTIONS = [
   ..."events durable tickRate maxPlayers shareRate shareDecimals checkpointSeconds".split(" "),
   ..."emptySeconds matchBy maxSpectators onDeploy".split(" "), // the server checks these
@@ -53,6 +53,11 @@ class ThrongMatch {
 
   cancel(name) {
     for (const id of rules.cancel(name)) this._.timerData.delete(id);
+  }
+
+  task(name, data) {
+    if (!has(definition.tasks, name)) throw new TypeError(`match.task needs the name of one of the tasks, not ${name}`);
+    rules.task(String(name), data ?? null);
   }
 
   lock(locked = true) {
@@ -130,6 +135,7 @@ const game = {
       if (!(result instanceof Promise)) return answer(result);
       // An index is valid only in its own tick.
       const tick = ticks;
+      rules.pause();
       result
         .then((value) => tick === ticks && answer(value))
         .catch((error) => rules.reject(id, name, tick === ticks ? call : null, failureOf(error)));
@@ -144,6 +150,8 @@ const game = {
     else console.warn("the timer %s is due, but this version of the match does not have it", name);
   },
   tick: () => void definition.tick?.(match, 1 / tickRate),
+  // The match stays the same object, because a message that waits for a promise may hold it.
+  backTo: (earlier) => void Object.assign(match, earlier),
   save({ seats, timers, ...flags }) {
     Object.assign(match._, flags, { seats: new Map(seats.map((seat) => [seat.presence.userId, seat])) });
     match._.timers = timers.map(({ at, name, id }) => ({ at, name, data: match._.timerData.get(id) }));
@@ -157,7 +165,7 @@ function open() {
   const timers = saved.timers.map((timer, id) => ({ ...timer, id }));
   saved.timerData = new Map(timers.map(({ id, data }) => [id, data]));
   rules = dispatcher.throngRules;
-  rules.open(game, { ...saved, seats, timers });
+  rules.open(game, { ...saved, seats, timers }, definition.durable === true);
 }
 
 function partsOf(parts, callback) {
@@ -193,7 +201,8 @@ function findMistake(definition) {
     if (!known.includes(key)) return `there is no ${key}; use ${known.join(", ")}`;
     if (FUNCTIONS.includes(key) && typeof value !== "function") return `${key} must be a function`;
     if (!TABLES.includes(key)) continue;
-    if (typeof value !== "object" || value === null) return `${key} must be an object of functions`;
+    const isList = key === "tasks" && Array.isArray(value);
+    if (typeof value !== "object" || value === null || isList) return `${key} must be an object of functions`;
     for (const name of Object.keys(value))
       if (typeof value[name] !== "function") return `${key}.${name} must be a function`;
   }
@@ -235,10 +244,7 @@ export function defineMatch(given) {
     matchInit(ctx, logger, nk, params) {
       return { state: new ThrongMatch(ctx.matchId, nk, given.state(params, nk)), tickRate: rate, label: "" };
     },
-    matchRestore: callback(() => {
-      given.restore?.(match);
-      rules.restored();
-    }),
+    matchRestore: callback(() => void given.restore?.(match)),
     matchJoinAttempt: callback((presence, options) => {
       match._.applicant = { id: presence.userId, options };
       return rules.attempt(presence);
@@ -256,6 +262,10 @@ export function defineMatch(given) {
       return { data: given.signal?.(match, data) };
     }),
   };
+  handler.throngResume = callback(() => rules.resume());
+  handler.throngTasks = {};
+  for (const name of Object.keys(given.tasks ?? {}))
+    handler.throngTasks[name] = (ctx, logger, nk, data) => given.tasks[name](nk, data ?? undefined);
   handler.throngLoop = handler.matchLoop;
   if (given.share || given.shareWith) handler.matchShare = (state, out) => share(given, state, out);
   return handler;

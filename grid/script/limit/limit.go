@@ -19,9 +19,12 @@ import (
 
 // Limits holds the resource limits of one script call.
 type Limits struct {
-	Time  time.Duration // wall-clock time, without the time in queues; see Timer
-	Steps int           // maximum number of VM instructions
-	Bytes int           // how much the script's reachable memory may grow
+	Time time.Duration // wall-clock time, without the time in queues; see Timer
+	// Reserve is the end of Time, in which blocking functions fail. The script can catch that error
+	// before its time is up.
+	Reserve time.Duration
+	Steps   int // maximum number of VM instructions
+	Bytes   int // how much the script's reachable memory may grow
 	// Slow limits the call's share of the CPU after its first few thousand instructions. It does
 	// not apply while the call is writing to objects shared with other calls.
 	Slow bool

@@ -166,7 +166,7 @@ func (t *Timer) Context() context.Context {
 }
 
 func (t *Timer) newContext() (context.Context, context.CancelFunc) {
-	left := t.limits.Time - t.Used()
+	left := t.limits.Time - t.limits.Reserve - t.Used()
 	if t.excused <= t.limits.Time/contextSlack || left <= clock.Left(t.parent) {
 		return context.WithTimeout(t.waits, left)
 	}

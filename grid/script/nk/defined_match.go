@@ -21,6 +21,8 @@ var DefinedFunctions = []Function{
 	{"leave", Matches, onDefined((*definedMatch).leave)},
 	{"away", Nothing, onDefined((*definedMatch).away)},
 	{"tick", Matches, onDefined((*definedMatch).tick)},
+	{"pause", Nothing, func(c Call) { c.defined().Pause() }},
+	{"resume", Matches, resumeDefined},
 	{"advance", Nothing, onDefined(func(*definedMatch, Call) {})},
 	{"conclude", Nothing, concludeDefined},
 	{"over", Nothing, func(c Call) { c.Return(c.defined().Ended) }},
@@ -29,9 +31,9 @@ var DefinedFunctions = []Function{
 	{"answer", Nothing, answerDefined},
 	{"reject", Nothing, rejectDefined},
 	{"fail_join", Matches, failJoinDefined},
-	{"restored", Nothing, func(c Call) { c.defined().Restored() }},
 	{"after", Nothing, afterDefined},
 	{"cancel", Nothing, cancelDefined},
+	{"task", Matches, taskDefined},
 	{"kick", Matches, func(c Call) { c.defined().Kick(c.Arg(1).Text()) }},
 	{"finish", Matches, func(c Call) { c.defined().End() }},
 }
@@ -50,7 +52,7 @@ type definedMatch struct {
 type gameFunctions struct {
 	setTime, putPlayer, dropPlayer, save Value
 	accept, join, leave, away, back      Value
-	message, timer, tick                 Value
+	message, timer, tick, goBack         Value
 }
 
 func readGameFunctions(t Table) gameFunctions {
@@ -58,15 +60,19 @@ func readGameFunctions(t Table) gameFunctions {
 		dropPlayer: t.Field("drop"), accept: t.Field("accept"), join: t.Field("join"),
 		leave: t.Field("leave"), away: t.Field("away"), back: t.Field("back"),
 		message: t.Field("message"), timer: t.Field("timer"), tick: t.Field("tick"),
-		save: t.Field("save")}
+		save: t.Field("save"), goBack: t.Field("back_to")}
 }
 
-// openDefined implements open(functions, saved).
+// openDefined implements open(functions, saved, is_durable).
 func openDefined(c Call) {
 	m := &definedMatch{functions: readGameFunctions(c.table(1).Table)}
 	m.host = c.match.Dispatcher
-	m.Match = defined.New(defined.Options{Game: m, Host: m.host,
-		Log: c.Log.With("match", match.Name(c.match.id))}, c.readDefinedState(c.table(2).Table))
+	o := defined.Options{Game: m, Host: m.host, Room: c.JobRoom,
+		Log: c.Log.With("match", match.Name(c.match.id))}
+	if c.OptBool(3, false) {
+		o.Undoable = m
+	}
+	m.Match = defined.New(o, c.readDefinedState(c.table(2).Table))
 	c.match.defined = m
 }
 
@@ -135,7 +141,32 @@ func (m *definedMatch) away(c Call) {
 func (m *definedMatch) tick(c Call) {
 	m.inputs = c.table(1).Table
 	m.Match.Tick(m)
-	m.inputs = nil
+	m.dropFinishedInputs()
+}
+
+// resumeDefined implements resume(), which continues a tick after pause().
+func resumeDefined(c Call) {
+	m := c.defined()
+	m.call = c
+	m.Resume()
+	m.dropFinishedInputs()
+}
+
+func (m *definedMatch) dropFinishedInputs() {
+	if !m.IsPaused() {
+		m.inputs = nil
+	}
+}
+
+// IsTickPaused reports whether the handler must call resume() before its tick is over.
+func (m *Module) IsTickPaused() bool { return m.HasDefinedMatch() && m.match.defined.IsPaused() }
+
+// taskDefined implements task(name, data).
+func taskDefined(c Call) {
+	name := c.CheckString(1)
+	data := c.encodeText(name, c.Arg(2))
+	c.Spend(broadcastSteps + len(data)/4)
+	c.check("", c.defined().Task(name, data))
 }
 
 func matchCode(c Call) { c.ReturnString(c.defined().host.Code()) }
@@ -178,8 +209,10 @@ func answerDefined(c Call) {
 
 // rejectDefined implements reject(user_id, name, call, failure), for a message that fails later.
 func rejectDefined(c Call) {
+	m := c.defined()
+	m.call = c
 	if f := failureOf(c.Arg(4)); f != nil {
-		c.defined().Fail(c.CheckString(1), c.CheckString(2), c.OptInt(3, defined.NoCall), f)
+		m.Fail(c.CheckString(1), c.CheckString(2), c.OptInt(3, defined.NoCall), f)
 	}
 }
 
@@ -220,6 +253,20 @@ func failureOf(v Value) *defined.Failure {
 	return &defined.Failure{Text: v.Table.Field("text").Text(),
 		Detail: v.Table.Field("detail").Text()}
 }
+
+func (m *definedMatch) Save() []byte {
+	SaveDefinedMatch(m.call)
+	saved, _ := m.call.match.Save(m.call) // the next checkpoint reports the error
+	return saved
+}
+
+func (m *definedMatch) GoBackTo(saved []byte) {
+	earlier, err := m.call.match.Load(m.call, saved)
+	m.call.check("undoing a refused move", err)
+	m.call.Invoke(m.functions.goBack, earlier.Native)
+}
+
+func (m *definedMatch) Flush() {} // a script's uses of the dispatcher are not queued
 
 func (m *definedMatch) SetTime(ms int64) { m.call.Invoke(m.functions.setTime, ms) }
 
@@ -302,7 +349,7 @@ func (m *Module) HasDefinedMatch() bool { return m.match.defined != nil }
 // SaveDefinedMatch copies the rules' state into the match object.
 func SaveDefinedMatch(c Call) {
 	m := c.defined()
-	state := m.Save()
+	state := m.Match.Save()
 	seats := []any{}
 	for _, s := range state.Players {
 		presence := Record{{"user_id", s.User}, {"username", s.Name},

@@ -31,9 +31,8 @@ var DispatcherFunctions = []Function{
 // runningMatch is the authoritative match that a VM runs.
 type runningMatch struct {
 	authoritative.Dispatcher
+	MatchBinding
 	id       grid.ID
-	context  Value
-	write    func(*share.Writer, Value)
 	values   map[string]int // read from each session's named messages in this callback
 	defined  *definedMatch  // nil for a handler that is written by hand
 	deferred []broadcast
@@ -46,22 +45,29 @@ type broadcast struct {
 	to    []grid.SessionID
 }
 
-// AttachMatch dedicates the module to one authoritative match. The context is the table that the
-// match's callbacks receive, and write reads the value of a named message.
-func (m *Module) AttachMatch(
-	name string, id grid.ID, d authoritative.Dispatcher, context Value,
-	write func(*share.Writer, Value),
-) {
-	m.setSource("match:" + name)
-	m.match = &runningMatch{Dispatcher: d, id: id, context: context, write: write}
+// MatchBinding is what the module needs from the handler of its match.
+type MatchBinding struct {
+	Context Value // the table that the match's callbacks receive
+	// Write reads the value of a named message.
+	Write func(*share.Writer, Value)
+	// Save and Load work inside a callback. They convert the match object of defineMatch to the
+	// result of the handler's Save, and back to a copy of that object.
+	Save func(Call) ([]byte, error)
+	Load func(Call, []byte) (Value, error)
 }
 
-// Step returns the surroundings of the running callback of a match, if that may be repeated.
-func (m *Module) Step() *authoritative.Step {
+// AttachMatch dedicates the module to one authoritative match.
+func (m *Module) AttachMatch(name string, id grid.ID, d authoritative.Dispatcher, b MatchBinding) {
+	m.setSource("match:" + name)
+	m.match = &runningMatch{Dispatcher: d, MatchBinding: b, id: id}
+}
+
+// Surroundings returns those of the running callback of a defined match, or nil.
+func (m *Module) Surroundings() *authoritative.Surroundings {
 	if m.match == nil {
 		return nil
 	}
-	return authoritative.StepOf(m.match.Dispatcher)
+	return m.match.Surroundings()
 }
 
 // SendDeferred finishes a match callback, and sends the broadcasts that it deferred.
@@ -100,7 +106,7 @@ func matchLabelUpdate(c Call) {
 	label := c.OptString(1, "")
 	c.expect(len(label) <= authoritative.LabelBytesMax, 1, "expects a label of up to 2048 bytes")
 	c.match.SetLabel(label)
-	c.SetField(c.match.context, "match_label", label)
+	c.SetField(c.match.Context, "match_label", label)
 }
 
 func matchResult(c Call) {

@@ -34,6 +34,9 @@ func httpRequest(c Call) {
 		"expects method to be one of: 'get', 'post', 'put', 'patch', 'delete', 'head'")
 	body, millis, insecure := c.OptString(4, ""), c.OptInt64(5, 0), c.OptBool(6, false)
 	millis = min(cmp.Or(max(millis, 0), httpTimeout), time.Hour.Milliseconds())
+	if around := c.Surroundings(); around != nil {
+		around.NoteOutsideCall()
+	}
 	ctx, cancel := context.WithTimeout(c.CallContext(), time.Duration(millis)*time.Millisecond)
 	defer cancel()
 	r, err := http.NewRequest(method, address, strings.NewReader(body))

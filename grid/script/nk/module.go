@@ -106,15 +106,18 @@ func New(vm VM, h *Host) *Module {
 	return m
 }
 
-// Now returns the time that scripts see. It stands still during a step.
-func (m *Module) Now() time.Time {
+// Now returns the time that scripts see. A step sees the same times in each run.
+func (m *Module) Now() time.Time { return m.TimeOn(m.Host.Now) }
+
+// TimeOn is like Now, for another clock.
+func (m *Module) TimeOn(clock func() time.Time) time.Time {
 	if m.Job != nil {
 		return m.Job.Now
 	}
-	if step := m.Step(); step != nil {
-		return step.Now
+	if around := m.Surroundings(); around != nil {
+		return around.Now(clock)
 	}
-	return m.Host.Now()
+	return clock()
 }
 
 // setSource names the function whose writes follow.

@@ -20,12 +20,17 @@ func (c Call) sendValue(name string, v Value, to []grid.SessionID) {
 
 // encodeValue returns the data of a named message.
 func (c Call) encodeValue(name string, v Value) []byte {
-	text, err := share.JSON(name, c.Spend, func(w *share.Writer) { c.match.write(w, v) })
-	c.check("", err)
-	data, err := named.EncodeJSON(name, text)
+	data, err := named.EncodeJSON(name, c.encodeText(name, v))
 	c.check("", err)
 	c.check("", c.Limits().CheckData(len(data)))
 	return data
+}
+
+// encodeText returns a value as JSON. The name is for errors.
+func (c Call) encodeText(name string, v Value) []byte {
+	text, err := share.JSON(name, c.Spend, func(w *share.Writer) { c.match.Write(w, v) })
+	c.check("", err)
+	return text
 }
 
 // rejectMessage implements dispatcher.reject_message(presence, name, text).

@@ -16,6 +16,11 @@ func (k Key) Function() string {
 	return k.Mode + ":" + k.Name
 }
 
+// TaskKey returns the key under which a language registers one of a match's tasks.
+func TaskKey(handler, task string) Key {
+	return Key{Mode: job.MatchTask, Name: handler + "/" + task}
+}
+
 // startsWithKind reports whether a name starts with a kind of function and a colon. Other names
 // with a colon, such as "shop:buy", stay as earlier releases have recorded them.
 func startsWithKind(name string) bool {
@@ -26,7 +31,7 @@ func startsWithKind(name string) bool {
 	return slices.Contains([]string{RPC, Before, After, Shutdown, Mail, IndexFilter, Matched,
 		Override, Processor, TurnInit, TurnMove, TurnView, TurnTimeout, TurnLeave, TurnEnded,
 		LoginProvider, ValidatePurchase, ValidateSubscription, HandleNotification, job.BoardReset,
-		job.TournamentEnd, job.TournamentReset, job.Scheduled,
+		job.TournamentEnd, job.TournamentReset, job.Scheduled, job.MatchTask,
 		"match", "startup", "run_once", "go", "event", "http", "console_http"}, kind) ||
 		isNotification(kind)
 }

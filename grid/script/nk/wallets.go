@@ -14,7 +14,7 @@ import (
 // applyLedgerFlag reads Nakama's update_ledger argument.
 func (c Call) applyLedgerFlag(n int, changes []wallet.Change) []wallet.Change {
 	if c.has(n) && !c.Arg(n).Truthy {
-		backend.SkipLedger(c.CallContext(), changes)
+		c.api.SkipLedger(c.CallContext(), changes)
 	}
 	return changes
 }
@@ -24,7 +24,7 @@ const walletFailure = "failed to update user wallet"
 // nk.wallet_update(userId: string, changeset: Wallet, metadata?: Data,
 // updateLedger?: boolean): WalletUpdateResult - Adds whole amounts to a wallet, or throws if a
 // balance would be negative.
-// Differs: the ledger is written unless the last argument is false, and always in a job;
+// Differs: the ledger is written unless the last argument is false;
 // `previous` has 0 for a new currency
 func walletUpdate(c Call) {
 	changes := c.applyLedgerFlag(4, []wallet.Change{{User: c.id(1, "user_id").OrSystem(),
@@ -88,7 +88,7 @@ func ledgerList(c Call) {
 
 // nk.wallet_ledger_update(id: string, metadata: Data): WalletLedgerResult - Adds to a ledger
 // entry's metadata.
-// Differs: takes an ID from `wallet_ledger_list`; in a job it replaces the metadata
+// Differs: takes an ID from `wallet_ledger_list`
 func ledgerUpdate(c Call) {
 	user, entry, err := c.api.Annotate(c.CallContext(), c.CheckString(1), c.encode(c.table(2)))
 	c.expect(!errors.Is(err, backend.ErrLedgerID), 1, backend.ErrLedgerID.Message)

@@ -59,6 +59,8 @@ declare module "throng" {
     after<Name extends string>(seconds: number, timer: TimerName<Name, Timers>, data?: unknown): void;
     /** Cancels all pending runs of a timer. */
     cancel<Name extends string>(timer: TimerName<Name, Timers>): void;
+    /** Runs one of the tasks once, outside the tick, as soon as the current state has been saved. The data becomes JSON. */
+    task(name: string, data?: unknown): void;
     /** Admits no new players, or admits them again. Players who have a seat, even a reserved one, can still join. */
     lock(locked?: boolean): void;
     kick(player: Player | string): void;
@@ -140,6 +142,8 @@ declare module "throng" {
     messages?: Inputs & Messages<State, Events, Timers> & CheckedMessages<Inputs>;
     /** The functions that match.after can run. */
     timers?: Record<string, (match: Match<State, Events, Timers>, data: any) => void> & { [Name in Timers]?: unknown };
+    /** The functions that match.task can run. Their writes apply once, and they run again if they throw. They may be async. */
+    tasks?: Record<string, (nk: nkruntime.Nakama, data: any) => unknown>;
     /** Answers nk.matchSignal. */
     signal?(match: Match<State, Events, Timers>, data: string): string | void;
     /** Returns the parts that all players see. */
@@ -152,7 +156,7 @@ declare module "throng" {
     shareRate?: number;
     /** Rounds shared numbers to 0 to 9 decimals, which makes patches smaller. */
     shareDecimals?: number;
-    /** Saves the state before players see its effects, and applies the callbacks' writes once. */
+    /** Saves the state before players see its effects, and undoes a move that throws before it has written. */
     durable?: boolean;
     /** How often the state is saved, or false for never. The default is 1. */
     checkpointSeconds?: number | false;

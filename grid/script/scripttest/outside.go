@@ -17,13 +17,19 @@ import (
 type Mails []grid.Mail
 
 // Queue implements grid.Mailer. It sends the e-mail at once.
-func (m *Mails) Queue(compose func(context.Context) (*grid.Mail, error)) error {
-	mail, err := compose(context.Background())
-	if mail != nil && err == nil {
+func (m *Mails) Queue(order grid.MailOrder) error {
+	mail, err := order.Compose(context.Background())
+	if err != nil {
+		return err
+	}
+	if mail != nil {
 		*m = append(*m, *mail)
 	}
-	return err
+	return order.Done(context.Background())
 }
+
+// Has implements grid.Mailer.
+func (*Mails) Has(grid.ID) bool { return false }
 
 // Events records the ids of custom events. It is safe for concurrent use.
 type Events struct {

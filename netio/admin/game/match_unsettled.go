@@ -1,8 +1,11 @@
 package game
 
 import (
+	"context"
 	"time"
 
+	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/netio/admin/route"
@@ -64,4 +67,22 @@ func getUnsettled(c *route.Call, name string, notFound error) (LiveMatch, error)
 			"have not reported whether it is unsettled", page.Silent)
 	}
 	return LiveMatch{}, notFound
+}
+
+func settleMatch(c *route.Call, q *MatchRequest) (route.Empty, error) {
+	return decideMatch(c, q, authoritative.Settle)
+}
+
+func discardMatch(c *route.Call, q *MatchRequest) (route.Empty, error) {
+	return decideMatch(c, q, authoritative.Discard)
+}
+
+func decideMatch(
+	c *route.Call, q *MatchRequest, decide func(context.Context, grid.Matches, grid.ID) error,
+) (route.Empty, error) {
+	id, err := parseAuthoritativeID(q.Match)
+	if err != nil {
+		return route.Empty{}, err
+	}
+	return route.Empty{}, decide(c, route.Service[MatchHosts](c).Hosts, id)
 }

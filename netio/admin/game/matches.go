@@ -34,9 +34,15 @@ var (
 	EndMatches = route.New(route.Spec{Name: "match.end", Pattern: "POST /admin/matches/end",
 		Doc: "End an authoritative match, or all of a version", Scope: route.MatchesWrite,
 		Changes: true, Slow: true}, endMatches)
+	SettleMatch = route.New(route.Spec{Name: "match.settle", Pattern: "POST /admin/matches/settle",
+		Doc: "Run an unsettled match's ended callback again", Scope: route.MatchesWrite,
+		Changes: true, Slow: true}, settleMatch)
+	DiscardMatch = route.New(route.Spec{Name: "match.discard",
+		Pattern: "POST /admin/matches/discard", Doc: "Delete an unsettled match",
+		Scope: route.MatchesWrite, Changes: true}, discardMatch)
 
 	matchRoutes = route.List(ListMatches, GetMatch, MatchPlayers, GetMatchState, GetMatchParts,
-		SignalMatch, EndMatches)
+		SignalMatch, EndMatches, SettleMatch, DiscardMatch)
 )
 
 // MatchHosts is the value in route.Env.Services that reaches authoritative matches.
@@ -65,7 +71,7 @@ func parseLiveID(text string) (grid.ID, error) {
 func parseAuthoritativeID(text string) (grid.ID, error) {
 	id, err := parseLiveID(text)
 	if err == nil && match.SortOf(id) != match.Authoritative {
-		err = invalid("only an authoritative match can be ended")
+		err = invalid("only an authoritative match can be ended, settled or discarded")
 	}
 	return id, err
 }

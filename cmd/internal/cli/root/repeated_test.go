@@ -23,6 +23,7 @@ admin damage reverse --players
 admin gift send --everyone
 admin gift send --list
 admin match end --version
+admin match settle --all
 admin recovery send-reset --email
 admin storage delete --global
 admin storage delete --user

@@ -198,6 +198,7 @@ func TestOperatorSettlesMatches(t *testing.T) {
 	o.run("throng admin match end "+stopped.id, "matches ended: 1")
 	o.awaitLedgers(stopped, "10 stopped", "5 stopped")
 	o.fails("throng admin unsettled retry", "either ids or --all")
+	o.fails("throng admin match list --unsettled --version 1", "cannot be combined")
 
 	const gauge = `throng_unsettled{kind="match"}`
 	program.Eventually(t, "a match is unsettled", func() bool { return o.busyNode(gauge) != nil })
@@ -223,7 +224,7 @@ func TestOperatorSettlesMatches(t *testing.T) {
 
 	o.deployThrowingIf("false")
 	o.run("throng admin unsettled retry "+named.id+" "+named.id, "settled: 1")
-	o.run("throng admin unsettled discard "+discarded.id, "discarded: 1")
+	o.run("throng admin match settle --discard "+discarded.id, "discarded: 1")
 	o.run("throng admin unsettled retry --all", fmt.Sprint("settled: ", len(rest)))
 	o.awaitUnsettled()
 	for _, d := range append(rest, named) {
@@ -231,7 +232,7 @@ func TestOperatorSettlesMatches(t *testing.T) {
 	}
 	o.awaitLedgers(discarded, "10 finished", "")
 	o.run("throng admin audit --action unsettled.retry", named.id)
-	o.run("throng admin audit --action unsettled.discard", discarded.id)
+	o.run("throng admin audit --action match.discard", discarded.id)
 	if said, _ := o.shell(0, "throng admin status"); strings.Contains(said, "unsettled") {
 		t.Errorf("the warning remains: %s", said)
 	}

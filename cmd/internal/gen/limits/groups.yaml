@@ -151,6 +151,7 @@ groups:
       - {limit: grid/session.StreamsMax, hit: RESOURCE_EXHAUSTED}
       - {limit: grid/session.SocketStreamsMax, bounds: "streams that a realtime socket is on, unless streams_per_session_max is lowered", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/session.FollowedMax, bounds: "users that a realtime socket follows, besides its streams", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/session.UnfollowsPerSlotMax, bounds: "a backend's recent unfollows that a slot keeps, in case a failover loses their notice", hit: the oldest is forgotten}
       - {limit: grid/presence/follow.FollowersMax, bounds: "realtime sockets of one node that follow users", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/presence/follow.RequestUsersMax, bounds: "users in one presence.follow or presence.unfollow", hit: INVALID_ARGUMENT}
       - {limit: grid/presence/follow.ReplyBytesMax, bounds: "statuses in the reply to one `status_follow`", hit: RESOURCE_EXHAUSTED}
@@ -384,6 +385,10 @@ groups:
       - {limit: grid/authoritative.CallersPerUserMax, bounds: "one user's clients whose calls a match remembers", hit: "the least recently used one is forgotten"}
       - {limit: grid/authoritative.CallersMax, bounds: "all clients whose calls a match remembers", hit: "the least recently used one is forgotten"}
       - {limit: grid/authoritative.AnswersBytesMax, bounds: "the answers that a match keeps for repeated calls", hit: "the oldest are dropped; such a call is not run again, and fails with an unknown outcome"}
+      - {limit: grid/authoritative.SignallersMax, bounds: "jobs and callbacks whose latest signal a match remembers", hit: "the oldest one that got its answer in time is forgotten"}
+      - {limit: grid/authoritative.TasksMax, bounds: "a match's tasks that are not saved yet; from half as many, the match waits for the save", hit: "`match.task` throws"}
+      - {limit: grid/authoritative.TasksBytesMax, bounds: "the total size of those tasks", hit: "`match.task` throws"}
+      - {limit: grid/authoritative.TaskNameBytesMax, bounds: "the name of a task", hit: "`match.task` throws"}
       - {limit: grid/authoritative.UnsettledPerNodeMax, bounds: "unsettled matches per node", hit: "creating a match fails with RESOURCE_EXHAUSTED"}
       - {limit: grid/authoritative.MatchesPerSlotMax, bounds: "matches per slot", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/authoritative.MatchesPerNodeMax, bounds: "matches per node, checked when a match is created", hit: RESOURCE_EXHAUSTED}

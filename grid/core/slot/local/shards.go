@@ -212,7 +212,9 @@ func (s *Shards) at(n grid.Slot) *slot.Slot {
 func (s *Shards) apply(c *slot.Command) []byte {
 	out := s.execute(c)
 	for busy := []grid.Slot{c.Slot}; len(busy) > 0; busy = busy[1:] {
-		busy = append(busy, s.deliver(busy[0])...)
+		if to := s.deliver(busy[0]); len(to) > 0 {
+			busy = append(append(busy, to...), busy[0]) // one delivery may not have taken all
+		}
 	}
 	return out
 }

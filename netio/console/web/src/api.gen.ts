@@ -1952,6 +1952,30 @@ export interface Unsettled {
   error: string;
 }
 
+export interface UnsettledList {
+  work: UnsettledWork[];
+  cursor?: string | undefined;
+}
+
+export interface UnsettledListRequest {
+  kind?: string | undefined;
+  limit?: number | undefined;
+  cursor?: string | undefined;
+}
+
+export interface UnsettledRequest {
+  id: string;
+}
+
+export interface UnsettledWork {
+  id: string;
+  kind: string;
+  subject: string;
+  due: string;
+  data?: string | undefined;
+  error: string;
+}
+
 export interface UpdateGroupRequest {
   group_id: string;
   name?: string | undefined;
@@ -2241,6 +2265,14 @@ export const api = {
   messageRemove: json<MessageRequest, Record<string, never>>("POST", "/admin/messages/remove", "social.write", false),
   /** Remove several of a player's messages. */
   playerRemoveMessages: json<RemoveMessagesRequest, Record<string, never>>("POST", "/admin/players/messages/remove", "social.write", false),
+  /** List unsettled jobs, purchase notifications and matches. */
+  unsettledList: json<UnsettledListRequest, UnsettledList>("GET", "/admin/unsettled", "modules.read", true),
+  /** Show unsettled work. */
+  unsettledGet: json<UnsettledRequest, UnsettledWork>("GET", "/admin/unsettled/get", "modules.read", true),
+  /** Run unsettled work once more. */
+  unsettledRetry: json<UnsettledRequest, Record<string, never>>("POST", "/admin/unsettled/retry", "modules.write", false),
+  /** Delete unsettled work. */
+  unsettledDiscard: json<UnsettledRequest, Record<string, never>>("POST", "/admin/unsettled/discard", "modules.write", false),
   /** List live or unsettled matches. */
   matchList: json<MatchesRequest, MatchList>("GET", "/admin/matches", "matches.read", true),
   /** Show a match. */

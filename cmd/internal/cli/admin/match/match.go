@@ -1,10 +1,9 @@
-// Package match implements "throng admin match", which inspects and ends matches.
+// Package match implements "throng admin match", which inspects, ends and settles matches.
 package match
 
 import (
 	"fmt"
 	"io"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -21,9 +20,9 @@ const listExample = "  throng admin match list --query +label.map:cave -o json"
 
 // New returns the match command group.
 func New() *cobra.Command {
-	group := cli.Group("match", "Inspect, signal and end matches", help)
+	group := cli.Group("match", "Inspect, signal, end and settle matches", help)
 	group.Example = listExample
-	group.AddCommand(newList(), newShow(), newState(), newSignal(), newEnd())
+	group.AddCommand(newList(), newShow(), newState(), newSignal(), newEnd(), newSettle())
 	return group
 }
 
@@ -33,7 +32,8 @@ var oneMatch = cli.Args(1, "give one match id")
 
 const listHelp = `List live matches. Relayed matches have no module or label.
 
-'throng admin unsettled list' has the matches whose ended keeps failing.`
+--unsettled lists the matches that have ended, but whose ended callback keeps
+failing. They wait for 'throng admin match settle'.`
 
 func newList() *cobra.Command {
 	var q game.MatchesRequest
@@ -42,6 +42,7 @@ func newList() *cobra.Command {
 	cmd.Flags().StringVar(&q.Query, "query", "", "`query` that the labels must match")
 	cmd.Flags().IntVar(&q.Version, "version", 0,
 		"only matches that run this `number` of the modules")
+	cmd.Flags().BoolVar(&q.Unsettled, "unsettled", false, "list unsettled matches instead")
 	adminclient.AddPage(cmd, &q.Page)
 	return adminclient.NewCommand(cmd,
 		func(cmd *cobra.Command, t *adminclient.Client, _ []string) (game.MatchList, error) {
@@ -54,7 +55,11 @@ func newList() *cobra.Command {
 			}
 			return list, err
 		}, func(w io.Writer, page game.MatchList) {
-			printMatches(w, page.Matches...)
+			if q.Unsettled {
+				printUnsettled(w, page.Matches...)
+			} else {
+				printMatches(w, page.Matches...)
+			}
 			adminclient.PrintNext(w, page.Cursor)
 		})
 }
@@ -64,13 +69,6 @@ func printMatches(w io.Writer, all ...game.LiveMatch) {
 	for _, m := range all {
 		fmt.Fprintf(w, "%s\t%d\t%s\t%s\n", m.ID, m.Players, cli.Cell(m.Module), cli.Cell(m.Label))
 	}
-}
-
-func printUnsettled(w io.Writer, m game.LiveMatch) {
-	u := m.Unsettled
-	fmt.Fprintln(w, "MATCH\tMODULE\tVERSION\tREASON\tENDED\tERROR")
-	fmt.Fprintf(w, "%s\t%s\t%d\t%s\t%s\t%s\n", m.ID, cli.Cell(m.Module), u.Version, u.Reason,
-		u.EndedAt.Format(time.RFC3339), cli.Cell(u.Error))
 }
 
 // details is a match with a page of its players, or an unsettled match with its last state.

@@ -12,77 +12,58 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/cli/adminclient"
 	"github.com/thronggrid/throng/cmd/internal/cli/exit"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/netio/admin/game"
-	"github.com/thronggrid/throng/netio/admin/route"
 )
 
-const retryHelp = `Run unsettled work once more, with the active version of the modules. Deploy a
-fix first. Earlier writes are not repeated.
+// Source reaches unsettled work through the routes of one scope.
+type Source[Work any] interface {
+	// List returns a page, and the cursor of the next one or "".
+	List(ctx context.Context, c *adminclient.Client, cursor string) ([]Work, string, error)
+	Get(ctx context.Context, c *adminclient.Client, id string) (Work, error)
+	Settle(ctx context.Context, c *adminclient.Client, id string, discard bool) error
 
-Work that fails again stays unsettled. The command goes on with the rest, and
-its exit code is 1.`
-
-const discardHelp = `Delete unsettled work without running any code. Use it after you have paid its
-players by hand.
-
-This also deletes a match's last state, lets a board's period expire, and
-deletes a turn-based match whose timeout keeps failing.`
-
-func newRetry() *cobra.Command {
-	return (&settler{}).command(&cobra.Command{Use: "retry [ID...]",
-		Short: "Run unsettled work once more", Long: retryHelp,
-		Example: "  throng admin unsettled retry job-17\n  throng admin unsettled retry --all"})
+	ID(Work) string
+	SetError(*Work, string)
+	Print(io.Writer, ...Work)
 }
 
-func newDiscard() *cobra.Command {
-	return (&settler{discard: true}).command(&cobra.Command{Use: "discard [ID...]",
-		Short: "Delete unsettled work", Long: discardHelp,
-		Example: "  throng admin unsettled discard job-17\n" +
-			"  throng admin unsettled discard --all --kind cron --dry-run"})
-}
-
-// settler runs the commands retry and discard.
-type settler struct {
+// Settler runs a command that retries or discards unsettled work.
+type Settler[Work any] struct {
 	adminclient.Command
-	kind                      string
-	all, discard, dryRun, yes bool
+	Source  Source[Work]
+	Discard bool
+
+	all, dryRun, yes bool
 }
 
-// settlement is the output of a settler.
-type settlement struct {
+// settlement is the output of a Settler.
+type settlement[Work any] struct {
 	DryRun  bool `json:"dry_run"`
 	Discard bool `json:"discard"`
 	// Done has the work that was settled or discarded, or that would be in a dry run.
-	Done []game.UnsettledWork `json:"done"`
+	Done []Work `json:"done"`
 	// Failed has the rest, each with the error of this attempt.
-	Failed []game.UnsettledWork `json:"failed"`
+	Failed []Work `json:"failed"`
 }
 
-func (s *settler) command(cmd *cobra.Command) *cobra.Command {
+// AddTo gives a command its arguments, flags and function.
+func (s *Settler[Work]) AddTo(cmd *cobra.Command) {
 	cmd.Args = s.checkArgs
 	f := cmd.Flags()
-	f.BoolVar(&s.all, "all", false, "choose all unsettled work")
-	f.StringVar(&s.kind, "kind", "", kindUsage)
-	f.BoolVar(&s.dryRun, "dry-run", false, "only list the work")
+	f.BoolVar(&s.all, "all", false, "choose all that is unsettled")
+	f.BoolVar(&s.dryRun, "dry-run", false, "only list what is chosen")
 	f.BoolVar(&s.yes, "yes", false, "do not ask for confirmation")
 	cli.MarkChoosesPlayers(f, "all")
-	cli.MarkChoosesPlayers(f, "kind")
 	s.Join(cmd, s.run)
-	return cmd
 }
 
-func (s *settler) checkArgs(cmd *cobra.Command, ids []string) error {
+func (s *Settler[Work]) checkArgs(_ *cobra.Command, ids []string) error {
 	if s.all == (len(ids) > 0) || slices.Contains(ids, "") {
 		return exit.Usagef("give either ids or --all")
-	}
-	// An empty variable must not choose every kind.
-	if cmd.Flags().Changed("kind") && (s.kind == "" || !s.all) {
-		return exit.Usagef("--kind needs a value, and --all")
 	}
 	return nil
 }
 
-func (s *settler) run(cmd *cobra.Command, ids []string) error {
+func (s *Settler[Work]) run(cmd *cobra.Command, ids []string) error {
 	chosen, err := s.choose(cmd.Context(), ids)
 	if err != nil {
 		return err
@@ -90,10 +71,11 @@ func (s *settler) run(cmd *cobra.Command, ids []string) error {
 	if err := s.confirm(cmd, len(chosen)); err != nil {
 		return err
 	}
-	result := settlement{DryRun: s.dryRun, Discard: s.discard,
-		Done: []game.UnsettledWork{}, Failed: []game.UnsettledWork{}}
+	result := settlement[Work]{DryRun: s.dryRun, Discard: s.Discard, Done: []Work{},
+		Failed: []Work{}}
 	stopped := s.settleEach(cmd.Context(), chosen, &result)
-	if err := s.Print(cmd, result, result.print); err != nil {
+	err = s.Print(cmd, result, func(w io.Writer) error { return s.print(w, result) })
+	if err != nil {
 		return err
 	}
 	if stopped == nil && len(result.Failed) > 0 {
@@ -103,17 +85,16 @@ func (s *settler) run(cmd *cobra.Command, ids []string) error {
 }
 
 // choose looks up all work before any is changed, so that a mistyped id changes nothing.
-func (s *settler) choose(ctx context.Context, ids []string) (chosen []game.UnsettledWork, _ error) {
+func (s *Settler[Work]) choose(ctx context.Context, ids []string) (chosen []Work, _ error) {
 	if s.all {
 		return s.listAll(ctx)
 	}
 	for _, id := range ids {
-		q := game.UnsettledRequest{ID: id}
-		w, err := adminclient.Send(ctx, &s.Client, game.GetUnsettled, &q)
+		w, err := s.Source.Get(ctx, &s.Client, id)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", cli.Quote(id), err)
 		}
-		isSame := func(other game.UnsettledWork) bool { return other.ID == w.ID }
+		isSame := func(other Work) bool { return s.Source.ID(other) == s.Source.ID(w) }
 		if !slices.ContainsFunc(chosen, isSame) {
 			chosen = append(chosen, w)
 		}
@@ -121,24 +102,23 @@ func (s *settler) choose(ctx context.Context, ids []string) (chosen []game.Unset
 	return chosen, nil
 }
 
-func (s *settler) listAll(ctx context.Context) (all []game.UnsettledWork, _ error) {
-	q := game.UnsettledListRequest{Kind: s.kind, Limit: route.PageMax}
-	for {
-		page, err := adminclient.Send(ctx, &s.Client, game.ListUnsettled, &q)
-		all = append(all, page.Work...)
-		if err != nil || page.Cursor == "" {
+func (s *Settler[Work]) listAll(ctx context.Context) (all []Work, _ error) {
+	for cursor := ""; ; {
+		page, next, err := s.Source.List(ctx, &s.Client, cursor)
+		all = append(all, page...)
+		if err != nil || next == "" {
 			return all, err
 		}
-		q.Cursor = page.Cursor
+		cursor = next
 	}
 }
 
 // confirm asks before a change to work that was not named, and before one that loses data.
-func (s *settler) confirm(cmd *cobra.Command, count int) error {
+func (s *Settler[Work]) confirm(cmd *cobra.Command, count int) error {
 	switch {
 	case s.yes || s.dryRun || count == 0:
 		return nil
-	case s.discard:
+	case s.Discard:
 		return cli.ConfirmOnTerminal(cmd,
 			fmt.Sprintf("Discard unsettled work (%d), which may not have paid?", count))
 	case s.all:
@@ -148,37 +128,26 @@ func (s *settler) confirm(cmd *cobra.Command, count int) error {
 }
 
 // settleEach stops at an error that the remaining work would get too, such as a missing right.
-func (s *settler) settleEach(
-	ctx context.Context, all []game.UnsettledWork, result *settlement,
-) error {
+func (s *Settler[Work]) settleEach(ctx context.Context, all []Work, r *settlement[Work]) error {
 	for _, w := range all {
-		err := s.settle(ctx, w.ID)
+		var err error
+		if !s.dryRun {
+			err = s.Source.Settle(ctx, &s.Client, s.Source.ID(w), s.Discard)
+		}
 		if err == nil {
-			result.Done = append(result.Done, w)
+			r.Done = append(r.Done, w)
 			continue
 		}
 		if code := fault.CodeOf(err); code != fault.FailedPrecondition && code != fault.NotFound {
-			return fmt.Errorf("%s: %w", w.ID, err)
+			return fmt.Errorf("%s: %w", s.Source.ID(w), err)
 		}
-		w.Error = fault.Of(err).Message
-		result.Failed = append(result.Failed, w)
+		s.Source.SetError(&w, fault.Of(err).Message)
+		r.Failed = append(r.Failed, w)
 	}
 	return nil
 }
 
-func (s *settler) settle(ctx context.Context, id string) error {
-	if s.dryRun {
-		return nil
-	}
-	to := game.RetryUnsettled
-	if s.discard {
-		to = game.DiscardUnsettled
-	}
-	_, err := adminclient.Send(ctx, &s.Client, to, &game.UnsettledRequest{ID: id})
-	return err
-}
-
-func (r settlement) print(w io.Writer) error {
+func (s *Settler[Work]) print(w io.Writer, r settlement[Work]) error {
 	outcome := "settled"
 	if r.Discard {
 		outcome = "discarded"
@@ -190,7 +159,7 @@ func (r settlement) print(w io.Writer) error {
 	}
 	table := cli.NewTable(w)
 	if len(shown) > 0 {
-		printWork(table, shown)
+		s.Source.Print(table, shown...)
 	}
 	fmt.Fprintf(table, "%s: %d\n", outcome, len(r.Done))
 	return table.Flush()

@@ -42,11 +42,15 @@ func (l *loop) stepByHand(tick bool, passed time.Duration) error {
 	}
 	// An update that is in flight may not have been applied yet, so it is sent again.
 	resend := l.keeper.outcome != nil
-	isPending := func() bool { return resend || l.keeper.hasNews(now) }
+	isPending := func() bool { return resend || l.keeper.hasNews(now) || l.tasks.exist() }
 	for l.endErr == nil && isPending() {
 		resend = false
-		_, l.endErr = l.host.command(kindUpdate, l.keeper.nextUpdate())
+		update := l.keeper.nextUpdate()
+		l.tasks.noteSaved() // a test's match never resumes
+		update.taskList = l.tasks.taskList
+		_, l.endErr = l.host.command(kindUpdate, update)
 		if l.endErr == nil {
+			l.tasks.noteQueued(update.lastTask)
 			l.attendance.sync()
 		}
 	}
