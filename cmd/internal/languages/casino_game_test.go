@@ -2,6 +2,8 @@ package languages_test
 
 import (
 	"cmp"
+	"database/sql"
+	"errors"
 	"time"
 
 	"github.com/thronggrid/throng/golang"
@@ -47,6 +49,26 @@ var goCasino = golang.Definition[casinoState]{
 			m.Answer(card)
 			return nil
 		},
+		"buy": func(m *casinoMatch, p *player, message golang.Message) error {
+			var price int64
+			if err := message.Decode(&price); err != nil {
+				return err
+			}
+			m.State.Pot += 1000
+			m.After(0, "bomb", nil)
+			m.Send("bought", 1)
+			m.Task("pay", p.ID)
+			m.Kick(p)
+			m.End("sold out")
+			return pay(m, p.ID, amounts{"coins": -price})
+		},
+		"donate": func(m *casinoMatch, p *player, _ golang.Message) error {
+			if err := pay(m, p.ID, amounts{"coins": -5}); err != nil {
+				return err
+			}
+			m.State.Pot += 5
+			return errors.New("thank you")
+		},
 		"echo": func(m *casinoMatch, _ *player, message golang.Message) error {
 			var data any
 			err := message.Decode(&data)
@@ -72,6 +94,16 @@ var goCasino = golang.Definition[casinoState]{
 	Timers: map[string]func(*casinoMatch, golang.Message){
 		"ring": func(m *casinoMatch, _ golang.Message) { m.Send("ring", int(m.Elapsed().Seconds())) },
 		"bomb": func(*casinoMatch, golang.Message) { panic("boom") },
+	},
+	Tasks: map[string]func(golang.Context, golang.Logger, *sql.DB, golang.Nakama, golang.Message) error{
+		"pay": func(ctx golang.Context, _ golang.Logger, _ *sql.DB, nk golang.Nakama, data golang.Message) error {
+			var user string
+			if err := data.Decode(&user); err != nil {
+				return err
+			}
+			_, _, err := nk.WalletUpdate(ctx, user, amounts{"paid": 1}, nil, true)
+			return err
+		},
 	},
 	Ended: func(m *casinoMatch, reason string) error {
 		return pay(m, m.State.First, amounts{reason: 1}, amounts{"permits": -1},

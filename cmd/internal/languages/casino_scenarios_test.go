@@ -41,30 +41,32 @@ func (c *casino) playHand() {
 	c.wantSettled()
 }
 
-// The node crashes just before and just after each write of a hand, including the game's own writes.
-func TestCrashAtEveryWrite(t *testing.T) {
+// crashAtEveryWrite crashes the node just before and just after each write of a game, including the game's own.
+func crashAtEveryWrite(t *testing.T, play func(*casino)) {
 	for _, language := range languages {
 		t.Run(language, func(t *testing.T) {
 			t.Parallel()
 			var moments int64
 			inCasino(t, language, func(c *casino) {
-				c.playHand()
+				play(c)
 				moments = c.writes.Load()
 			})
 			if moments < 40 {
-				t.Fatalf("a hand has only %d writes", moments/2)
+				t.Fatalf("the game has only %d writes", moments/2)
 			}
 			for moment := range moments {
 				t.Run(fmt.Sprint(moment+1), func(t *testing.T) {
 					inCasino(t, language, func(c *casino) {
 						c.crashAt.Store(moment + 1)
-						c.playHand()
+						play(c)
 					})
 				})
 			}
 		})
 	}
 }
+
+func TestCrashAtEveryWrite(t *testing.T) { crashAtEveryWrite(t, (*casino).playHand) }
 
 func (c *casino) wantEnded(reason string) {
 	c.Helper()
@@ -166,6 +168,57 @@ var casinoScenarios = map[string]func(*casino){
 		c.must(err)
 		c.wantWallet(amounts{"coins": 90, "permits": 1, "hits": 1, "points": card})
 		c.equal(c.take(named.OpCode), "[]")
+	},
+	"a refused move has not happened": func(c *casino) {
+		c.send(named.OpCall, `["tab",1,1,"buy",1000]`)
+		c.wait(0)
+		for number := 2; number <= 9; number += 2 { // these share a tick
+			c.send(named.OpCall, `["tab",%d,1,"buy",1000]`, number)
+			c.send(named.OpCall, `["tab",%d,1,"wait",1000]`, number+1)
+		}
+		c.wait(5 * time.Second)
+		answers := c.take(named.OpCall)
+		c.equal(len(answers), 9)
+		c.equal(strings.Count(strings.Join(answers, ""), ",false]"), 5)
+		c.equal(c.take(named.OpCode), "[]")
+		c.equal(c.runTasks(), 0)
+		c.crash()
+		c.wait(1000 * time.Second)
+		c.equal(len(c.take(named.OpCode)), 4)
+		c.equal(c.call(10, "end", "null"), `"bye"`)
+		c.wantEnded("finished")
+	},
+	"a move that has paid keeps its changes": func(c *casino) {
+		c.equal(c.call(1, "donate", "null"), `null,"thank you",false`)
+		c.call(2, "end", "null")
+		c.wantWallet(amounts{"coins": 85, "finished": 1, "prize": 15})
+	},
+	"a task outlasts its match": func(c *casino) {
+		c.call(1, "buy", 1)
+		c.equal(c.runTasks(), 1)
+		c.wantWallet(amounts{"coins": 89, "finished": 1, "prize": 1010, "paid": 1})
+	},
+	"an operator interrupts a waiting step, which finishes later": func(c *casino) {
+		c.databaseIsDown.Store(true)
+		c.send(named.OpCall, `["tab",1,1,"donate",null]`)
+		c.wait(time.Minute)
+		ctx, cancel := context.WithTimeout(c.Context(), 5*time.Second)
+		defer cancel()
+		c.must(c.node.host.Stop(ctx, c.id))
+		c.crash()
+		c.databaseIsDown.Store(false)
+		c.wait(time.Minute)
+		c.wantWallet(amounts{"coins": 85, "stopped": 1, "prize": 15})
+		c.wantSettled()
+	},
+	"an operator discards a match whose ended waits": func(c *casino) {
+		c.databaseRefuses.Store(true)
+		c.call(1, "end", "null")
+		c.wait(time.Minute)
+		ctx, cancel := context.WithTimeout(c.Context(), 5*time.Second)
+		defer cancel()
+		c.must(authoritative.Discard(ctx, c.node.host, c.id))
+		c.wantSettled()
 	},
 	"a call has an answer or an error": func(c *casino) {
 		c.equal(c.call(1, "echo", `{"a":[1,true]}`), `{"a":[1,true]}`)

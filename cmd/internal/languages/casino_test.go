@@ -1,6 +1,7 @@
 package languages_test
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -29,6 +30,7 @@ import (
 	"github.com/thronggrid/throng/grid/named"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/script/scripttest"
 	"github.com/thronggrid/throng/grid/session"
 	"github.com/thronggrid/throng/grid/share"
@@ -50,12 +52,14 @@ type casino struct {
 	slotsOffset int64
 	runtime     *script.Runtime
 	node        *process
+	module      string // for sit; "casino" by default
 	id          grid.ID
 	ada         grid.Caller
 
 	// writes counts the moments just before and after the host's writes. It crashes at crashAt.
 	writes, crashAt atomic.Int64
 	databaseIsDown  atomic.Bool
+	databaseRefuses atomic.Bool // so its writes are known to have had no effect
 
 	mu       sync.Mutex
 	shown    []match.DataEvent
@@ -98,7 +102,7 @@ func (c *casino) load(language string) {
 	if language == "Go" {
 		options.Go = goProgram(c, func(i runtime.Initializer) error {
 			return errors.Join(golang.Serve(i, "casino", goCasino), golang.Serve(i, "arena", goArena),
-				golang.Serve(i, "duel", goDuel))
+				golang.Serve(i, "duel", goDuel), golang.Serve(i, "saloon", goSaloon))
 		})
 	}
 	modules, err := readers.Read(script.Directory{FS: os.DirFS("testdata/casino")})
@@ -157,8 +161,12 @@ func (p *process) Repeat(ctx context.Context, s grid.Slot, k grid.Kind, body []b
 func (p *process) CallNumbered(
 	ctx context.Context, by grid.Caller, k grid.Kind, q grid.Request, id grid.RequestID,
 ) ([]byte, error) {
+	usesDatabase := k != authoritative.KindSignal
+	if usesDatabase && p.databaseRefuses.Load() {
+		return nil, fault.New(fault.Unavailable, "it refuses connections")
+	}
 	reply, err := p.write(func() ([]byte, error) { return p.Client.CallNumbered(ctx, by, k, q, id) })
-	if p.databaseIsDown.Load() {
+	if usesDatabase && p.databaseIsDown.Load() {
 		return nil, errDown
 	}
 	return reply, err
@@ -232,15 +240,32 @@ func (c *casino) give(change amounts) {
 	c.must(err)
 }
 
-// wantWallet checks all of Ada's currencies that are not zero.
-func (c *casino) wantWallet(want amounts) {
-	c.Helper()
+// wallet returns all of Ada's currencies that are not zero.
+func (c *casino) wallet() amounts {
 	synctest.Wait()
 	r, err := call.Do(c.Context(), c.node.Client, backend, wallet.Get, &wallet.GetRequest{User: c.ada.User})
 	c.must(err)
 	maps.DeleteFunc(r.Amounts, func(_ string, n int64) bool { return n == 0 })
-	if !maps.Equal(r.Amounts, want) {
-		c.Errorf("the wallet has %v, want %v", r.Amounts, want)
+	return r.Amounts
+}
+
+func (c *casino) wantWallet(want amounts) {
+	c.Helper()
+	if got := c.wallet(); !maps.Equal(got, want) {
+		c.Errorf("the wallet has %v, want %v", got, want)
+	}
+}
+
+// runTasks runs the queued tasks, and returns their number.
+func (c *casino) runTasks() (count int) {
+	synctest.Wait()
+	runner := job.Runner{Calls: c.shards.Client(), Clock: clock.Real()}
+	for ; ; count++ {
+		j, err := runner.RunNext(c.Context(), 0, c.runtime.RunJob)
+		c.must(err)
+		if j == nil {
+			return count
+		}
 	}
 }
 
@@ -269,7 +294,7 @@ func (c *casino) noticeStreams() {
 func (c *casino) sit() {
 	c.retry(func(ctx context.Context) error {
 		seat, err := call.Do(ctx, c.node.Client, c.ada, authoritative.Play,
-			&authoritative.PlayRequest{Module: "casino"})
+			&authoritative.PlayRequest{Module: cmp.Or(c.module, "casino")})
 		if err != nil {
 			return err
 		}

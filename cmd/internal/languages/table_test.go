@@ -321,4 +321,14 @@ func (x *table) Answer(input int, o named.Outcome) {
 	x.record("answer %s", call.Answer(o))
 }
 
-func (x *table) HasUnfinishedStep() bool { return false }
+func (x *table) HasUnfinishedStep() bool  { return false }
+func (x *table) RestoreAgain()            {}
+func (x *table) SavedState() []byte       { return nil }
+func (x *table) PrepareUndo() func() bool { return nil }
+
+func (x *table) Surroundings() *authoritative.Surroundings { return nil }
+
+func (x *table) AddTask(name, data string) error {
+	x.record("task %s %s", name, data)
+	return nil
+}

@@ -19,6 +19,20 @@ return throng.serve(throng.define_match({
       match.state.hits = match.state.hits + 1
       return card
     end,
+    buy = function(match, player, price)
+      match.state.pot = match.state.pot + 1000
+      match:after(0, "bomb")
+      match:send("bought", 1)
+      match:task("pay", player.id)
+      match:kick(player)
+      match:finish("sold out")
+      nk.wallet_update(player.id, {coins = -price})
+    end,
+    donate = function(match, player)
+      nk.wallet_update(player.id, {coins = -5})
+      match.state.pot = match.state.pot + 5
+      error("thank you")
+    end,
     echo = function(_, _, data) return data end,
     wait = function(match, _, seconds) match:after(seconds, "ring") end,
     bomb = function(match) match:after(0, "bomb") end,
@@ -34,6 +48,7 @@ return throng.serve(throng.define_match({
     ring = function(match) match:send("ring", math.floor(match.seconds)) end,
     bomb = function() error("boom") end,
   },
+  tasks = {pay = function(_, id) nk.wallet_update(id, {paid = 1}) end},
   ended = function(match, reason)
     local state = match.state
     nk.wallet_update(state.first, {[reason] = 1})

@@ -19,6 +19,20 @@ const casino = defineMatch({
       match.state.hits++;
       return card;
     },
+    buy(match, player, price) {
+      match.state.pot += 1000;
+      match.after(0, "bomb");
+      match.send("bought", 1);
+      match.task("pay", player.id);
+      match.kick(player);
+      match.end("sold out");
+      match.nk.walletUpdate(player.id, { coins: -price });
+    },
+    donate(match, player) {
+      match.nk.walletUpdate(player.id, { coins: -5 });
+      match.state.pot += 5;
+      throw new Error("thank you");
+    },
     echo: (match, player, data) => data,
     wait: (match, player, seconds) => match.after(seconds, "ring"),
     bomb: (match) => match.after(0, "bomb"),
@@ -36,12 +50,62 @@ const casino = defineMatch({
       throw new Error("boom");
     },
   },
+  tasks: { pay: (nk, id) => nk.walletUpdate(id, { paid: 1 }) },
   ended({ nk, state }, reason) {
     nk.walletUpdate(state.first, { [reason]: 1 });
     nk.walletUpdate(state.first, { permits: -1 });
     nk.walletUpdate(state.first, { prize: state.pot, scored: state.points });
   },
   share: ({ hits, points }) => ({ hits, points }),
+});
+
+// Its payments depend on the random numbers and times of all earlier ticks.
+const saloon = defineMatch({
+  state: () => ({ pot: 0, points: 0, deaths: 0, luck: 0, first: "" }),
+  join(match, player) {
+    match.nk.walletUpdate(player.id, { coins: -10 });
+    match.state.pot += 10;
+    match.state.first ||= player.id;
+  },
+  tick({ state }) {
+    state.luck = (state.luck + Math.floor(Math.random() * 1e6) + Date.now()) % 1e6;
+  },
+  messages: {
+    hit({ nk, state }, player) {
+      nk.walletUpdate(player.id, { points: 1 + state.luck });
+      nk.walletUpdate(player.id, { hits: 1 });
+      state.points += 1 + state.luck;
+    },
+    die(match, player) {
+      match.state.deaths++;
+      match.task("pay", { id: player.id, coins: 1 });
+    },
+    tip({ nk }, player) {
+      try {
+        nk.walletUpdate(player.id, { tips: 1 });
+        return "paid";
+      } catch {
+        return "later";
+      }
+    },
+    wait: (match) => match.after(0, "prize"),
+    end: (match) => match.end(),
+  },
+  timers: {
+    prize(match) {
+      match.send("drum", 1);
+      match.nk.walletUpdate(match.state.first, { prizes: 1 });
+      match.send("prize", 1);
+    },
+  },
+  tasks: { pay: (nk, { id, coins }) => nk.walletUpdate(id, { paid: coins }) },
+  signal({ nk, state }) {
+    nk.walletUpdate(state.first, { signals: 1 });
+    return "paid";
+  },
+  ended({ nk, state }) {
+    nk.walletUpdate(state.first, { coins: state.pot, points: -state.points, died: state.deaths });
+  },
 });
 
 type Log = { log: string[] };
@@ -77,4 +141,4 @@ const duel = defineMatch({
   leave: (match) => match.end(),
 });
 
-export const InitModule = serve({ casino, arena, duel });
+export const InitModule = serve({ casino, saloon, arena, duel });
