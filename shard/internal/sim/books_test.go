@@ -103,11 +103,16 @@ func (b *books) checkEndings() {
 		if t.result == nil {
 			continue
 		}
-		hasThrown := t.result.Moves[len(t.result.Moves)-1].What == "misdeal"
-		b.w.failIf(hasThrown != (t.result.reason == "failed"), "table %d has the wrong reason for its end: %+v",
-			number, *t.result)
+		hasFailed := t.result.reason == "failed"
+		showsThrow := t.result.Moves[len(t.result.Moves)-1].What == "misdeal"
+		// A durable table undoes a step that throws before it has paid, and the operator may end
+		// a table while its last step waits.
+		mayBeUndone := t.isDurable && t.hasThrown
+		wasInterrupted := showsThrow && t.result.reason == "stopped"
+		isRight := hasFailed == showsThrow || hasFailed && mayBeUndone || wasInterrupted
+		b.w.failIf(!isRight, "table %d has the wrong reason for its end: %+v", number, *t.result)
 		b.w.count("tables that ended as "+t.result.reason, 1)
-		if !t.hasStakes && len(t.result.prizes) > 0 {
+		if !t.isDurable && len(t.result.prizes) > 0 {
 			b.w.count("payouts of tables that are not durable", 1)
 		}
 	}
@@ -118,7 +123,7 @@ func (b *books) checkShown() {
 	for _, s := range b.shown {
 		t := b.tables[s.Table]
 		switch {
-		case !t.hasStakes:
+		case !t.isDurable:
 		case t.result == nil:
 			b.w.failIf(true, "table %d has had players, and has never run ended", s.Table)
 		default:
@@ -134,7 +139,7 @@ func (b *books) checkCalls() {
 	applied := map[callID]view{}
 	latest := map[string]uint64{} // by caller
 	for _, t := range b.tables {
-		if !t.hasStakes || t.result == nil {
+		if !t.isDurable || t.result == nil {
 			continue
 		}
 		for i, m := range t.result.Moves {
@@ -179,7 +184,7 @@ func (b *books) duePayments() map[payment]int {
 func (b *books) checkWallets() {
 	w := b.w
 	due := b.duePayments()
-	surplus := b.balance(house) - houseCoins
+	var surplus int64
 	for n, g := range b.gamblers {
 		want := gamblersCoins[n]
 		for _, p := range b.ledger(g.user) {

@@ -17,9 +17,8 @@ import (
 // cards that may cost or pay coins. The pot is paid out when the table has ended.
 
 const (
-	// stakesModule is durable. freeModule is not, so it takes no stakes, and the house pays its prizes.
-	stakesModule = "cards"
-	freeModule   = "free cards"
+	durableModule = "cards"
+	plainModule   = "plain cards"
 
 	// tableCode is the code of a private table. Most tables are public.
 	tableCode = "LUCKY"
@@ -27,7 +26,6 @@ const (
 	tableSeats      = 3
 	tableSpectators = 2
 	stake           = 10
-	freePot         = 9
 	turnSeconds     = 2
 	// A table ends at movesMax moves, or after timeoutsMax turns in which nobody has drawn.
 	movesMax    = 30
@@ -39,8 +37,6 @@ const (
 	// misdealEvery is how rarely a drawn card is followed by an error that ends the table.
 	misdealEvery = 80
 )
-
-var house = grid.ID{0x91}
 
 // table is the state of one game.
 type table struct {
@@ -115,9 +111,6 @@ func (g cardGame) Back(user string)  { g.play(move{What: "back", User: user}) }
 
 func (g cardGame) begin(number int) {
 	g.table = table{Number: number, Moves: []move{{What: "begin"}}}
-	if !g.hasStakes {
-		g.table.Pot = freePot
-	}
 	g.rules.After(turnSeconds, "turn")
 }
 
@@ -155,6 +148,7 @@ func (g cardGame) hit(user string, call callID) view {
 	g.play(m)
 	if g.random.IntN(misdealEvery) == 0 {
 		g.play(move{What: "misdeal"})
+		g.w.casino.noteMisdeal(g.table.Number)
 		panic(errMisdeal)
 	}
 	g.rules.Cancel("turn")
@@ -164,10 +158,10 @@ func (g cardGame) hit(user string, call callID) view {
 
 // payFor moves the next move's coins between the pot and the wallet. If that does not happen, it sets them to 0.
 func (g cardGame) payFor(m *move) (err error) {
-	if g.hasStakes && m.Coins != 0 {
+	if m.Coins != 0 {
 		err = g.pay(g.table.paymentFor(len(g.table.Moves), *m))
 	}
-	if !g.hasStakes || err != nil {
+	if err != nil {
 		m.Coins = 0
 	}
 	g.table.Pot -= m.Coins
@@ -225,11 +219,7 @@ func (g cardGame) ended(reason string) error {
 }
 
 // changesFor returns the changes of wallets that make a payment.
-func changesFor(p payment, hasStakes bool) []wallet.Change {
+func changesFor(p payment) []wallet.Change {
 	user, _ := grid.ParseID(p.User) // the dealer has formatted it
-	all := []wallet.Change{{User: user, Amounts: wallet.Amounts{currency: p.Coins}, Metadata: toJSON(p)}}
-	if !hasStakes {
-		all = append(all, wallet.Change{User: house, Amounts: wallet.Amounts{currency: -p.Coins}, NoLedger: true})
-	}
-	return all
+	return []wallet.Change{{User: user, Amounts: wallet.Amounts{currency: p.Coins}, Metadata: toJSON(p)}}
 }

@@ -15,10 +15,7 @@ import (
 	"github.com/thronggrid/throng/grid/wallet"
 )
 
-const (
-	currency   = "coins"
-	houseCoins = 100_000
-)
+const currency = "coins"
 
 // gamblersCoins holds each gambler's first balance. The last one often cannot pay.
 var gamblersCoins = []int64{1000, 1000, 1000, stake + 2}
@@ -41,7 +38,8 @@ type casino struct {
 // tableLog is what the casino knows of a table.
 type tableLog struct {
 	id        grid.ID
-	hasStakes bool
+	isDurable bool
+	hasThrown bool    // a crash or an undo may have taken that back
 	result    *result // nil until ended has run
 	attempts  int     // how often ended has run
 	endedOn   *life   // and where it last did
@@ -85,7 +83,6 @@ func (c *casino) run() {
 	}
 	c.spectator = w.newGuest(0)
 	c.spectator.watches = true
-	c.fund(house, houseCoins)
 	var busy sync.WaitGroup
 	for n, g := range c.gamblers {
 		c.fund(g.user, gamblersCoins[n])
@@ -135,7 +132,7 @@ func (n *node) openTable(d *dealer, module string) authoritative.Handler {
 		time.Sleep(between(n.w.chance(), 0, 200*time.Millisecond)) // the node loads that version
 	}
 	d.version = version
-	d.hasStakes = module == stakesModule
+	d.isDurable = module == durableModule
 	return d
 }
 
@@ -171,10 +168,10 @@ func (c *casino) recentTable(r *rand.Rand) (_ grid.ID, exists bool) {
 }
 
 // addTable returns the number of a new table.
-func (c *casino) addTable(id grid.ID, hasStakes bool) int {
+func (c *casino) addTable(id grid.ID, isDurable bool) int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.tables = append(c.tables, &tableLog{id: id, hasStakes: hasStakes})
+	c.tables = append(c.tables, &tableLog{id: id, isDurable: isDurable})
 	return len(c.tables) - 1
 }
 
@@ -188,6 +185,12 @@ func (c *casino) noteStep(seed [32]byte, on *life) {
 	} else if before != nil {
 		c.w.count("steps replayed by another process", 1)
 	}
+}
+
+func (c *casino) noteMisdeal(table int) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.tables[table].hasThrown = true
 }
 
 func (c *casino) noteCall(call callID) {

@@ -29,7 +29,7 @@ type dealer struct {
 	host      authoritative.Dispatcher
 	id        grid.ID
 	version   uint64
-	hasStakes bool
+	isDurable bool
 
 	rules *defined.Match
 	table table
@@ -50,13 +50,13 @@ type savedTable struct {
 // tableRules returns the rules of a module of the card game.
 func tableRules(module string) (_ authoritative.Rules, found bool) {
 	rules := authoritative.Rules{MaxPlayers: tableSeats, Offered: true, Answers: true, Sleeps: true, Ends: true,
-		Defined: true, Durable: module == stakesModule, MaxSpectators: tableSpectators}
-	return rules, module == stakesModule || module == freeModule
+		Defined: true, Durable: module == durableModule, MaxSpectators: tableSpectators}
+	return rules, module == durableModule || module == plainModule
 }
 
 func (d *dealer) Rules() authoritative.Rules {
-	rules, _ := tableRules(freeModule)
-	rules.Durable = d.hasStakes
+	rules, _ := tableRules(plainModule)
+	rules.Durable = d.isDurable
 	return rules
 }
 
@@ -66,8 +66,8 @@ func (d *dealer) open(s defined.State) {
 
 func (d *dealer) Init([]byte) (authoritative.Settings, error) {
 	d.open(defined.State{})
-	cardGame{d}.begin(d.w.casino.addTable(d.id, d.hasStakes))
-	d.w.log.Info("table", "match", d.id, "table", d.table.Number, "version", d.version, "stakes", d.hasStakes)
+	cardGame{d}.begin(d.w.casino.addTable(d.id, d.isDurable))
+	d.w.log.Info("table", "match", d.id, "table", d.table.Number, "version", d.version, "durable", d.isDurable)
 	return authoritative.Settings{Rate: 10, Checkpoint: time.Second}, nil
 }
 
@@ -87,19 +87,21 @@ func (d *dealer) Restore(_ int64, _ authoritative.Settings, state []byte) error 
 	return err
 }
 
-// enter runs a callback in the surroundings of its step, if it has one.
+// enter runs a callback in its surroundings, if it has any.
 func (d *dealer) enter(callback func()) (err error) {
-	step := authoritative.StepOf(d.host)
-	if step == nil {
-		step = &authoritative.Step{Context: d.life.ctx}
-		d.w.draw(step.Seed[:])
+	ctx := d.life.ctx
+	var seed [32]byte
+	if around := d.host.Surroundings(); around != nil {
+		ctx = around
+		seed = around.Seed()
+		d.w.casino.noteStep(seed, d.life)
 	} else {
-		d.w.casino.noteStep(step.Seed, d.life)
+		d.w.draw(seed[:])
 	}
-	ctx, cancel := context.WithTimeout(step.Context, callbackWithin)
+	ctx, cancel := context.WithTimeout(ctx, callbackWithin)
 	defer cancel()
 	d.ctx = ctx
-	d.random = rand.New(rand.NewChaCha8(step.Seed))
+	d.random = rand.New(rand.NewChaCha8(seed))
 	d.overdue = nil
 	defer func() {
 		if cause := recover(); cause != nil {
@@ -201,7 +203,7 @@ func (d *dealer) announce(v view) {
 // pay changes a wallet.
 func (d *dealer) pay(p payment) error {
 	_, err := calls.Do(d.ctx, job.WithHistory(d.life.calls), grid.Caller{Server: true, Script: true}, wallet.Update,
-		&wallet.UpdateRequest{Changes: changesFor(p, d.hasStakes)})
+		&wallet.UpdateRequest{Changes: changesFor(p)})
 	if err == nil && d.w.casino.outage != nil {
 		err = d.scorePayment(p)
 	}

@@ -40,7 +40,7 @@ type gambler struct {
 type seat struct {
 	id        grid.ID
 	key       string
-	hasStakes bool
+	isDurable bool
 	joinedOn  uint64 // the connection that has joined, or 0
 	heardAt   time.Time
 	frames    share.Receiver
@@ -91,9 +91,9 @@ func (g *gambler) act() {
 
 // findTable calls Play on the gateway, and reports whether the gambler has a table now.
 func (g *gambler) findTable() bool {
-	r := authoritative.PlayRequest{Module: stakesModule}
+	r := authoritative.PlayRequest{Module: durableModule}
 	if g.rand.IntN(5) == 0 {
-		r.Module = freeModule
+		r.Module = plainModule
 	} else if g.rand.IntN(8) == 0 {
 		r.Code = tableCode
 	}
@@ -110,7 +110,7 @@ func (g *gambler) findTable() bool {
 		return false
 	}
 	if g.seats[found.ID] == nil {
-		g.seats[found.ID] = &seat{id: found.ID, key: string(match.Key(found.ID)), hasStakes: r.Module == stakesModule,
+		g.seats[found.ID] = &seat{id: found.ID, key: string(match.Key(found.ID)), isDurable: r.Module == durableModule,
 			caller: fmt.Sprint("player ", g.number, " at table ", len(g.seats))}
 	}
 	g.seat = g.seats[found.ID]
@@ -247,7 +247,7 @@ func (g *gambler) receiveAnswer(s *seat, data []byte) {
 	wasAwaited := slices.Contains(s.unanswered, a.Number)
 	s.unanswered = slices.DeleteFunc(s.unanswered, func(n uint64) bool { return n == a.Number })
 	switch {
-	case !s.hasStakes: // a crash may undo anything
+	case !s.isDurable: // a crash may undo anything
 	case a.Unknown: // the table forgets a call once the gambler has its answer
 		g.w.failIf(wasAwaited, "the outcome of the call %v is unknown: %s", call, a.Error)
 	case a.Error != "":

@@ -223,7 +223,7 @@ func (g *guest) watchTables() {
 
 // watchTable watches the table with the code, or else one of the newest.
 func (g *guest) watchTable() {
-	err := g.find(stakesModule, tableCode)
+	err := g.find(durableModule, tableCode)
 	if fault.CodeOf(err) == fault.NotFound {
 		id, exists := g.w.casino.recentTable(g.rand)
 		if !exists {

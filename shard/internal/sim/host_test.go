@@ -22,6 +22,9 @@ func (n *node) hostMatches(l *life, at *assembly.Node) {
 		if module == quizModule {
 			return &quizmaster{w: w, node: n, host: d}, nil
 		}
+		if module == cupModule {
+			return &cupMatch{w: w, life: l, host: d, id: id}, nil
+		}
 		if _, isTable := tableRules(module); isTable {
 			host := d
 			return n.openTable(&dealer{w: w, life: l, alive: alive, host: host, id: id}, module), nil

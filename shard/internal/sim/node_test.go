@@ -170,7 +170,7 @@ func (n *node) open(l *life, o assembly.Options, err error) {
 		if n.w.retains {
 			n.retain(l, at)
 		}
-		if n.w.casino.outage != nil {
+		if n.w.casino.outage != nil || n.w.payroll != nil {
 			n.dropStepIDs(l, at)
 		}
 		return

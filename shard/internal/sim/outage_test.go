@@ -42,7 +42,6 @@ func withOutage(t *testing.T, of size, kind grid.Kind, length time.Duration, mea
 		g := w.newGambler(0)
 		c.gamblers = append(c.gamblers, g)
 		c.spectator = w.newGuest(0)
-		c.fund(house, houseCoins)
 		c.fund(g.user, gamblersCoins[0])
 		board := &leaderboard.CreateRequest{Board: paymentsBoard, Operator: leaderboard.Incr}
 		_, err := calls.Do(context.Background(), w.nodes[0].gateway().calls, backend, leaderboard.Create, board)

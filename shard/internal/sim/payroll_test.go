@@ -17,7 +17,8 @@ import (
 	"github.com/thronggrid/throng/grid/wallet"
 )
 
-// TestStepsPayOnce checks the payments of jobs and refund callbacks that throw, while nodes and the database fail.
+// TestStepsPayOnce checks the payments of jobs and refund callbacks that throw, and those of an endless match, while
+// nodes and the database fail.
 func TestStepsPayOnce(t *testing.T) {
 	parallel(t)
 	if testing.Short() {
@@ -26,7 +27,7 @@ func TestStepsPayOnce(t *testing.T) {
 	clusters := []size{{3, 3}, {1, 2}}
 	inBubbles(t, len(clusters), func(t *testing.T, seed uint64) {
 		w := newWorld(t, seed, clusters[seed%2])
-		w.payroll = &payroll{w: w}
+		w.payroll = &payroll{w: w, cups: cups{last: map[grid.ID]*cupState{}}}
 		w.runWith(w.payroll.settle)
 		if err := w.failed(); err != nil {
 			t.Fatal(err)
@@ -43,7 +44,10 @@ const (
 // payroll queues jobs and refunds, and checks what they have paid. Each has a number, and a wallet of its own.
 type payroll struct {
 	w    *world
-	owed []debt // owned by run, and then by settle
+	cups cups
+	// These are owned by run, and then by settle.
+	owed []debt
+	cup  grid.ID
 }
 
 type debt struct {
@@ -58,7 +62,7 @@ func (d debt) user() grid.ID { return grid.UserID(d.kind, strconv.Itoa(d.number)
 func (d debt) failures() int { return []int{0, 1, 2, job.AttemptsMax}[d.number%4] }
 
 // pay is the game's function. It makes two payments with the same random number, and may throw between them.
-func (p *payroll) pay(ctx context.Context, l *life, kind, subject string) error {
+func (p *payroll) pay(ctx context.Context, l *life, kind, subject, cup string) error {
 	number, _ := strconv.Atoi(subject)
 	d := debt{kind: kind, number: number}
 	step := job.StepOf(ctx)
@@ -74,6 +78,13 @@ func (p *payroll) pay(ctx context.Context, l *life, kind, subject string) error 
 	if step.Failures < d.failures() {
 		p.w.count("attempts at a "+kind+" that have thrown", 1)
 		return errors.New("the game throws")
+	}
+	isAnswered, err := signalCup(ctx, l, cup, subject)
+	if isAnswered {
+		err = add("signal")
+	}
+	if err != nil {
+		return err
 	}
 	return add("second")
 }
@@ -98,10 +109,13 @@ func (p *payroll) runJobs(l *life) {
 	runner := job.Runner{Calls: l.calls.(job.Calls), Clock: l.clock}
 	for l.ctx.Err() == nil {
 		j, _ := runner.RunNext(l.ctx, 0, func(ctx context.Context, j job.Job) error {
-			if j.Handler != prizeJob {
-				return nil
+			switch j.Handler {
+			case prizeJob:
+				return p.pay(ctx, l, jobKind, j.Subject, j.Data)
+			case job.MatchTask:
+				return p.runTask(ctx, l, j)
 			}
-			return p.pay(ctx, l, jobKind, j.Subject)
+			return nil
 		})
 		if j == nil {
 			return
@@ -119,7 +133,7 @@ func (p *payroll) runRefunds(l *life) {
 			continue
 		}
 		err = backlog.RunCallback(l.ctx, task, func(ctx context.Context, n *purchase.Notification) error {
-			return p.pay(ctx, l, refundKind, n.Purchase.Transaction)
+			return p.pay(ctx, l, refundKind, n.Purchase.Transaction, "")
 		})
 		// After an error, the lease runs out.
 		if err == nil {
@@ -144,16 +158,18 @@ func (p *payroll) run() {
 			continue
 		}
 		ctx, cancel := context.WithTimeout(l.ctx, askWithin)
+		p.openCup(ctx, l)
 		p.owed = append(p.owed, p.queueJob(ctx, l, number), p.queueRefund(ctx, l, number))
 		cancel()
 	}
+	p.closeCups()
 }
 
 func (p *payroll) queueJob(ctx context.Context, l *life, number int) debt {
 	plan := job.Plan{Handlers: []string{prizeJob}}
 	err := plan.Set(ctx, l.calls)
 	if err == nil {
-		err = job.Enqueue(ctx, l.calls, job.Job{Handler: prizeJob, Subject: strconv.Itoa(number)})
+		err = job.Enqueue(ctx, l.calls, job.Job{Handler: prizeJob, Subject: strconv.Itoa(number), Data: p.cup.String()})
 	}
 	return debt{jobKind, number, err == nil && !l.crashed.Load()}
 }
@@ -189,8 +205,11 @@ func (p *payroll) settle() {
 			if isDue && (paid["second"] != 1 || paid["first_dice"] != paid["second_dice"]) {
 				return problem
 			}
+			if d.kind == jobKind {
+				p.checkSignal(d.number, paid["signal"] > 0)
+			}
 		}
-		return ""
+		return p.checkCups()
 	})
 }
 
