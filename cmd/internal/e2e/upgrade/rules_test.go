@@ -153,6 +153,9 @@ func (s ruleScript) entries(line string) (entries [][]byte) {
 			command.ID = grid.RequestID{Seq: 1, Low: 1}
 			copy(command.ID.Client[:], values[1].(string))
 		}
+		if len(values) > 2 {
+			command.ID.Life = grid.Life(s.number(values[2].(json.Number).String()))
+		}
 		entries = append(entries, command.Append(head.AppendHead(nil)))
 		head.At += int64(step) * time.Second.Microseconds()
 	}
