@@ -14,8 +14,11 @@ import (
 
 	"github.com/heroiclabs/nakama-common/runtime"
 
+	gonk "github.com/thronggrid/throng/golang/nk"
+	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/callback"
+	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/script/limit"
 	"github.com/thronggrid/throng/grid/script/nk"
 )
@@ -33,6 +36,7 @@ type call struct {
 	*script.Call
 	ctx   context.Context
 	log   runtime.Logger
+	nk    *gonk.Module // the Module's, or one for the call's step
 	state nk.Module
 	value any // the result
 	out   [1]nk.Value
@@ -57,13 +61,15 @@ func (v vm) Module() *nk.Module { return &v.c.state }
 func (v vm) Tree(nk.Value) (any, error) { return v.c.value, nil }
 
 // Run cancels the function's context at the time limit, but not when the function returns, because
-// its goroutines may go on using the context. An interrupted job's context is cancelled too.
+// its goroutines may go on using the context. It also cancels the context of an interrupted job,
+// and of a function whose client has gone.
 func (v vm) Run(ctx context.Context, sc *script.Call) ([]nk.Value, error) {
 	c, m, k := v.c, v.c.Module, sc.Key
 	f := m.registered.functions[k]
 	lent, timeout := &lentContext{Context: context.WithoutCancel(ctx)}, sc.Limits.Time
 	defer lent.returned.Store(true)
 	own, cancel := context.WithCancelCause(lent)
+	budget.CancelIfAbandoned(ctx, func() { cancel(budget.ErrAbandoned) })
 	if callback.IsJob(k) {
 		defer context.AfterFunc(ctx, func() { cancel(context.Cause(ctx)) })()
 	} else if k.Mode == nk.Shutdown {
@@ -77,6 +83,10 @@ func (v vm) Run(ctx context.Context, sc *script.Call) ([]nk.Value, error) {
 	defer m.running.Add(-1)
 
 	c.Call, c.ctx, c.log = sc, m.newContext(own, sc.Origin()), m.env.Load().log.of(k)
+	c.nk = m.nk
+	if job.Recorded(ctx) {
+		c.nk = m.nk.InStep(gonk.JobStep{Context: c.ctx})
+	}
 	err := guard(func() (err error) {
 		c.value, err = f.run(c)
 		return err

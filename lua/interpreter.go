@@ -10,6 +10,7 @@ import (
 	glua "github.com/yuin/gopher-lua"
 
 	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/grid/script/dice"
 	"github.com/thronggrid/throng/grid/script/nk"
 	"github.com/thronggrid/throng/lua/internal/compile"
 	binding "github.com/thronggrid/throng/lua/nk"
@@ -90,6 +91,10 @@ func (s vm) Run(ctx context.Context, c *script.Call) ([]nk.Value, error) {
 	results := c.Results
 	if c.Key.Mode == nk.RPC {
 		results = 2
+	}
+	if step := s.module.Job; step != nil {
+		s.Dice.Use((*dice.Fixed)(&step.Seed))
+		defer s.Dice.Use(nil)
 	}
 	all, err := s.State.Run(ctx, c.Limits, s.functions[c.Key], results, args...)
 	s.origin = script.Origin{}

@@ -48,6 +48,9 @@ func (g gateway) create(
 	if err := c.Limits.CheckData(len(r.Params)); err != nil {
 		return CreateReply{}, err
 	}
+	if request := grid.StepRequest(ctx); request.Seq != 0 {
+		return g.createOnce(ctx, r, request)
+	}
 	for {
 		id := g.Matches.Place(ctx, r.Module)
 		_, err := g.Matches.Ask(ctx, id, r.Append(newMessage(askCreate, id, r.Fields())))
@@ -56,20 +59,6 @@ func (g gateway) create(
 			return CreateReply{id}, err
 		}
 	}
-}
-
-func (g gateway) signal(
-	ctx context.Context, c *grid.Caller, r *SignalRequest,
-) (SignalReply, error) {
-	if g.Matches == nil {
-		return SignalReply{}, errNotFound
-	}
-	if err := c.Limits.CheckData(len(r.Data)); err != nil {
-		return SignalReply{}, err
-	}
-	answer, err := g.Matches.Ask(ctx, r.ID,
-		pack.AppendString(newMessage(askSignal, r.ID, 1), r.Data))
-	return SignalReply{string(answer)}, err
 }
 
 // join serves a JoinRequest. It replies as soon as the user's slot has added the session to the

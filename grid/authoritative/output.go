@@ -12,8 +12,8 @@ import (
 )
 
 // A durable match holds back its messages, frames and replies while its checkpoint is out of date.
-// After each round of work, the loop stores a checkpoint, waits for that, and then sends them. Its
-// callbacks run as steps (steps.go).
+// After each round of work, the loop stores a checkpoint, waits for that, and then sends them.
+// Any match holds the messages of a step that may be interrupted, until that has finished.
 
 // stepsLevel is the feature level that introduced Rules.Durable and Rules.Ends.
 const stepsLevel = 7
@@ -47,7 +47,7 @@ func (o *output) send(e match.DataEvent, to []grid.SessionID) {
 		e.Session = 0
 		e.Username = ""
 	}
-	if o.isHeld() || o.isTrial {
+	if o.isHeld() || o.isTrial || o.l.steps.mayBeInterrupted() {
 		e.Data = bytes.Clone(e.Data)
 		o.held = append(o.held, heldOutput{event: e, to: slices.Clone(to)})
 	} else {
@@ -80,6 +80,10 @@ func (o *output) push(kind grid.Kind, appendEvent func([]byte) []byte, to []grid
 		o.effects.Select(grid.Only(nil, few...))
 	}
 	l.host.Gateways.Forward(&o.effects)
+	if pushes := o.effects.Pushes; len(pushes) > 0 {
+		// Forward has added the nodes that players are moving to, which need the same order.
+		o.nodes = append(o.nodes[:0], o.effects.NodesOf(&pushes[len(pushes)-1])...)
+	}
 	o.effects.Reset()
 }
 
@@ -116,6 +120,10 @@ func (o *output) answer(r request) {
 	reply, err := r.do(o.l)
 	if err == nil && !r.reads { // a refusal changes nothing, unless the handler has run
 		o.l.keeper.unsaved = true
+	}
+	// A durable match holds all of its replies, below.
+	if err == nil && !o.isHeld() && o.l.offer.holdReply(r.seats, r.done) {
+		return
 	}
 	if r.handsOver || !o.isHeld() {
 		r.done(reply, err)

@@ -59,27 +59,32 @@ func (h *Host) takeRequest(from uint32, message []byte, done answer) error {
 		return nil
 	case askRecall, askDeliver:
 		return h.takeDetourRequest(from, message[0], &in, done)
-	case askCreate, askCreateIn:
-		q, lobby, err := readCreation(message[0], &in, n-1)
+	case askCreate, askCreateIn, askCreateOnce:
+		q, err := readCreation(message[0], &in, n-1)
 		if err != nil {
 			return err
 		}
-		if started, err := h.create(id, q, lobby, done); started || err != nil {
+		if started, err := h.create(id, q, done); started || err != nil {
 			return err
 		}
 		// This is a retry and the match is already running, so just report success.
 		r.do = func(*loop) ([]byte, error) { return nil, nil }
 	default:
-		r, err = readRequest(message[0], &in, n-1)
+		r, err = readRequest(message[0], &in, n-1, h.Clock.Micros())
 		if err != nil {
 			return err
 		}
 	}
 	r.done = done
-	if l := h.loop(id); l != nil {
-		return l.inbox.addRequest(r)
+	l := h.loop(id)
+	if l == nil {
+		return errElsewhere
 	}
-	return errElsewhere
+	if l.isInterruptedBy(message[0]) {
+		l.addInterrupting(r)
+		return nil
+	}
+	return l.inbox.addRequest(r)
 }
 
 // takeDetourRequest is like takeRequest, for the requests of detour.go.
@@ -100,8 +105,8 @@ func (h *Host) takeDetourRequest(from uint32, what byte, in *pack.Cursor, done a
 	return nil
 }
 
-// readRequest reads the n fields of a request for a running match.
-func readRequest(what byte, in *pack.Cursor, n int) (r request, err error) {
+// readRequest reads the n fields of a request for a running match, which has arrived now.
+func readRequest(what byte, in *pack.Cursor, n int, now int64) (r request, err error) {
 	switch what {
 	case askJoin:
 		var who Applicant
@@ -137,14 +142,18 @@ func readRequest(what byte, in *pack.Cursor, n int) (r request, err error) {
 		var users []grid.ID
 		users, err = readIDs(in, n)
 		r.do = func(l *loop) ([]byte, error) { return nil, l.offer.assign(users) }
+		r.seats = users
 	case askAdmit:
 		var a admission
 		a, err = readAdmission(in, n)
 		r.do = func(l *loop) ([]byte, error) { return nil, l.offer.admit(&a) }
 		r.joiner = a.Session
+		r.seats = a.users
 	case askSignal:
-		data := string(in.String())
-		r.do = func(l *loop) ([]byte, error) { return l.signal(data) }
+		var data string
+		var id pastSignal
+		data, id, err = readSignalRequest(in, n)
+		r.do = func(l *loop) ([]byte, error) { return l.signal(data, id, now) }
 	case askState:
 		r.do = (*loop).inspect
 		r.reads = true
@@ -168,17 +177,6 @@ func readRequest(what byte, in *pack.Cursor, n int) (r request, err error) {
 	return r, cmp.Or(err, in.Err())
 }
 
-// readCreation reads the n fields of askCreate or askCreateIn.
-func readCreation(what byte, in *pack.Cursor, n int) (_ *CreateRequest, lobby string, _ error) {
-	if what == askCreate {
-		q, err := readCreate(in, n)
-		return q, "", err
-	}
-	q, err := readCreate(in, n-1)
-	lobby = string(in.String())
-	return q, lobby, cmp.Or(err, in.Err())
-}
-
 func readIDs(in *pack.Cursor, n int) (all []grid.ID, _ error) {
 	for range n {
 		id, err := grid.ReadID(in)
@@ -191,9 +189,7 @@ func readIDs(in *pack.Cursor, n int) (all []grid.ID, _ error) {
 }
 
 // create starts a match, unless it is already running.
-func (h *Host) create(
-	id grid.ID, q *CreateRequest, lobby string, done answer,
-) (started bool, _ error) {
+func (h *Host) create(id grid.ID, q newMatch, done answer) (started bool, _ error) {
 	if leads, _ := h.Cluster.Leads(grid.SlotOf(match.Key(id))); !leads {
 		return false, errElsewhere
 	}
@@ -204,10 +200,13 @@ func (h *Host) create(
 		return false, fault.New(fault.ResourceExhausted,
 			"the node has reached the limit of %d matches; add nodes", MatchesPerNodeMax)
 	}
+	if err := h.checkUnsettled(); err != nil {
+		return false, err
+	}
 	r := record{ID: id, Open: true, Module: q.Module,
-		host: h.Cluster.Self(), lobby: lobby}
+		host: h.Cluster.Self(), lobby: q.lobby}
 	return h.start(r, func(l *loop) error {
-		err := l.create([]byte(q.Params))
+		err := l.create(q)
 		done(nil, err)
 		if err != nil {
 			l.rescan = true    // to take over a record that another attempt has stored meanwhile

@@ -10,12 +10,13 @@
 //
 // Backlog keeps a store's message as a Task until it is verified and recorded. Recording queues a
 // further Task for each callback, in the transaction that detects duplicates. Any node can lease a
-// task. Jobs and the record outbox would not do: a job is not retried after an error and cannot be
-// added in a record transaction, and the outbox delivers only to slots.
+// task. A callback runs as a step (package job), and its task stores the history. The job queue
+// would not do, because a job cannot be added or removed in a record transaction.
 //
 // # Invariants
 //
-//	I1  At most one validation finds a purchase new. Rows are never deleted.
+//	I1  At most one validation finds a purchase new, and it is granted at most once, to its
+//	    owner. Only restoring the player starts both again. Rows are never deleted.
 //	I2  A row keeps its first owner. Deleting the account leaves it ownerless, and a
 //	    subscription then goes to the next player named in a report.
 //	I3  A refund ends only when the store reverses it or a subscription is paid again.

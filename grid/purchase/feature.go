@@ -33,7 +33,7 @@ var Feature = grid.Feature{
 	Since:  3,
 	Events: []*event.Type{purchaseChanged, subscriptionChanged},
 	Ops: func(s grid.Services) []grid.Op {
-		save := grid.Committed(Record, unchanged, commitRecord)
+		save := grid.Committed(Record, recorder{&s}.prepare, commitRecord)
 		mark := grid.Committed(Deliver, unchanged, commitDeliver)
 		save.Reads, mark.Reads = grid.Reading(recordReads), grid.Reading(deliverReads)
 		list := List.ServedBy(readList, reader{s.Records}.list, appendListReply)
@@ -42,6 +42,7 @@ var Feature = grid.Feature{
 	Tables: []*record.Table{
 		Purchases, Subscriptions, deliveries, unacknowledged, tasks, marks, tokens},
 	DeleteUser: deleteUser,
+	Steps:      unendedSteps,
 }
 
 // unchanged prepares a write whose command is the request itself.

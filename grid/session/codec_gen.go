@@ -555,9 +555,16 @@ func (RequesterRenamed) Codec() pack.Codec[RequesterRenamed] {
 
 // appendMoved appends r to b as a msgpack array.
 func appendMoved(b []byte, r Moved) []byte {
-	b = pack.AppendArray(b, 2)
+	n := 2
+	if r.At != 0 {
+		n = 3
+	}
+	b = pack.AppendArray(b, n)
 	b = grid.AppendStream(b, r.Key)
 	b = pack.AppendBool(b, r.On)
+	if n > 2 {
+		b = pack.AppendInt(b, r.At)
+	}
 	return b
 }
 
@@ -568,6 +575,10 @@ func DecodeMoved(in *pack.Cursor) (r Moved, err error) {
 		return r, err
 	}
 	r.On = in.Bool()
+	if more >= 1 {
+		more -= 1
+		r.At = in.Int()
+	}
 	err = in.End(more)
 	return r, err
 }
@@ -642,7 +653,11 @@ func decodeClosing(in *pack.Cursor) (r closing, err error) {
 
 // Fields returns the number of fields that Append appends.
 func (r *ReleaseRequest) Fields() int {
-	return 5
+	n := 5
+	if r.Grace != 0 {
+		n = 6
+	}
+	return n
 }
 
 // Append appends the fields of the request to b, without an array header.
@@ -652,17 +667,27 @@ func (r *ReleaseRequest) Append(b []byte) []byte {
 	b = pack.AppendUint(b, r.Conn)
 	b = pack.AppendInt(b, r.Sent)
 	b = r.Exited.Append(b)
+	if r.Fields() > 5 {
+		b = pack.AppendInt(b, r.Grace)
+	}
 	return b
 }
 
 // appendReleaseRequest appends r to b as a msgpack array.
 func appendReleaseRequest(b []byte, r ReleaseRequest) []byte {
-	b = pack.AppendArray(b, 5)
+	n := 5
+	if r.Grace != 0 {
+		n = 6
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.User[:])
 	b = pack.AppendUint(b, uint64(r.Origin))
 	b = pack.AppendUint(b, r.Conn)
 	b = pack.AppendInt(b, r.Sent)
 	b = r.Exited.Append(b)
+	if n > 5 {
+		b = pack.AppendInt(b, r.Grace)
+	}
 	return b
 }
 
@@ -677,6 +702,10 @@ func decodeReleaseRequest(in *pack.Cursor) (r ReleaseRequest, err error) {
 	r.Sent = in.Int()
 	if r.Exited, err = readExited(in); err != nil {
 		return r, err
+	}
+	if more >= 1 {
+		more -= 1
+		r.Grace = in.Int()
 	}
 	err = in.End(more)
 	return r, err
@@ -1016,6 +1045,19 @@ func DecodeBoundReply(in *pack.Cursor) (r BoundReply, err error) {
 					if more >= 1 {
 						more -= 1
 						r.MutedUntil = in.Int()
+						if more >= 1 {
+							more -= 1
+							count2 := in.Array()
+							list2 := make([]Unfollow, 0, min(count2, UnfollowsPerSlotMax))
+							for range count2 {
+								var e2 Unfollow
+								if e2, err = decodeUnfollow(in); err != nil {
+									return r, err
+								}
+								list2 = append(list2, e2)
+							}
+							r.Unfollows = list2
+						}
 					}
 				}
 			}
@@ -1174,6 +1216,9 @@ func appendStillBound(b []byte, r stillBound) []byte {
 	if r.calledAs.mutedUntil != 0 {
 		n = 6
 	}
+	if len(r.unfollows) > 0 {
+		n = 7
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, uint64(r.why))
 	b = r.streams.append(b)
@@ -1188,6 +1233,12 @@ func appendStillBound(b []byte, r stillBound) []byte {
 	}
 	if n > 5 {
 		b = pack.AppendInt(b, r.calledAs.mutedUntil)
+	}
+	if n > 6 {
+		b = pack.AppendArray(b, len(r.unfollows))
+		for i := range r.unfollows {
+			b = appendUnfollow(b, r.unfollows[i])
+		}
 	}
 	return b
 }
@@ -1513,6 +1564,9 @@ func (r *ResumeRequest) Fields() int {
 	if r.Move != 0 {
 		n = 10
 	}
+	if r.Rejoins {
+		n = 11
+	}
 	return n
 }
 
@@ -1549,6 +1603,9 @@ func (r *ResumeRequest) Append(b []byte) []byte {
 	if r.Fields() > 9 {
 		b = pack.AppendUint(b, r.Move)
 	}
+	if r.Fields() > 10 {
+		b = pack.AppendBool(b, r.Rejoins)
+	}
 	return b
 }
 
@@ -1560,6 +1617,9 @@ func appendResumeRequest(b []byte, r ResumeRequest) []byte {
 	}
 	if r.Move != 0 {
 		n = 10
+	}
+	if r.Rejoins {
+		n = 11
 	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.User[:])
@@ -1592,6 +1652,9 @@ func appendResumeRequest(b []byte, r ResumeRequest) []byte {
 	}
 	if n > 9 {
 		b = pack.AppendUint(b, r.Move)
+	}
+	if n > 10 {
+		b = pack.AppendBool(b, r.Rejoins)
 	}
 	return b
 }
@@ -1643,6 +1706,10 @@ func decodeResumeRequest(in *pack.Cursor) (r ResumeRequest, err error) {
 			if more >= 1 {
 				more -= 1
 				r.Move = in.Uint()
+				if more >= 1 {
+					more -= 1
+					r.Rejoins = in.Bool()
+				}
 			}
 		}
 	}
@@ -1775,6 +1842,56 @@ func (DetachRequest) Codec() pack.Codec[DetachRequest] {
 			return decodeDetachRequest(&in)
 		},
 	}
+}
+
+// appendUnfollow appends r to b as a msgpack array.
+func appendUnfollow(b []byte, r Unfollow) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendBytes(b, r.Followed[:])
+	b = pack.AppendInt(b, r.At)
+	return b
+}
+
+// decodeUnfollow decodes one Unfollow, skipping any fields that a later version added.
+func decodeUnfollow(in *pack.Cursor) (r Unfollow, err error) {
+	more := in.Fields(2)
+	if r.Followed, err = grid.ReadID(in); err != nil {
+		return r, err
+	}
+	r.At = in.Int()
+	err = in.End(more)
+	return r, err
+}
+
+// appendKeptUnfollow appends r to b as a msgpack array.
+func appendKeptUnfollow(b []byte, r keptUnfollow) []byte {
+	b = pack.AppendArray(b, 6)
+	b = pack.AppendBytes(b, r.ConfirmRequest.User[:])
+	b = grid.AppendSession(b, r.ConfirmRequest.Session)
+	b = pack.AppendUint(b, uint64(r.ConfirmRequest.Origin))
+	b = pack.AppendUint(b, r.ConfirmRequest.Conn)
+	b = pack.AppendBytes(b, r.Unfollow.Followed[:])
+	b = pack.AppendInt(b, r.Unfollow.At)
+	return b
+}
+
+// decodeKeptUnfollow decodes one keptUnfollow, skipping any fields that a later version added.
+func decodeKeptUnfollow(in *pack.Cursor) (r keptUnfollow, err error) {
+	more := in.Fields(6)
+	if r.ConfirmRequest.User, err = grid.ReadUser(in); err != nil {
+		return r, err
+	}
+	if r.ConfirmRequest.Session, err = grid.ReadSession(in); err != nil {
+		return r, err
+	}
+	r.ConfirmRequest.Origin = grid.Origin(in.Uint())
+	r.ConfirmRequest.Conn = in.Uint()
+	if r.Unfollow.Followed, err = grid.ReadID(in); err != nil {
+		return r, err
+	}
+	r.Unfollow.At = in.Int()
+	err = in.End(more)
+	return r, err
 }
 
 // appendUsersPage appends r to b as a msgpack array.

@@ -222,6 +222,7 @@ func (s *Sessions) bind(t *grid.Turn, e entry, r *ResumeRequest) {
 	now := e
 	now.secret, now.prior, now.hasPrior = r.Next, r.Secret, true
 	now.origin, now.conn, now.ends = r.Origin, r.Conn, 0
+	now.rejoins = r.Rejoins && t.FeatureLevel >= rejoinsLevel
 	s.put(now)
 	if e.ends == 0 && !e.isOf(r.Origin, r.Conn) {
 		pushEnded(t, e, Replaced)
@@ -289,6 +290,7 @@ func (s *Sessions) detachOne(t *grid.Turn, r DetachRequest) (call.BoolReply, err
 func (s *Sessions) Tick(t *grid.Turn) {
 	expired := func(l link) bool { return l.until <= t.Stamp }
 	s.lostSeats, s.endings = s.lostSeats.without(expired), s.endings.without(expired)
+	s.unfollows = s.unfollows.without(func(u keptUnfollow) bool { return u.until() <= t.Stamp })
 	budget := TickMax
 	for {
 		d, ok := s.waiting.Min()

@@ -11,16 +11,20 @@ import (
 
 // Encode writes the state:
 //
-//	head     [sessions, tokens], then lost seats, party requests, movedAt and endings if needed
+//	head     [sessions, tokens], then if needed lost seats, party requests, movedAt, endings
+//	         and unfollows
 //	session  [user, id, secret, prior or nil, origin, conn, ends, streams]   by user and id,
-//	         optionally followed by the unacknowledged rename flag, the removal count and Only
+//	         optionally followed by the unacknowledged rename flag, the removal count, Only
+//	         and the rejoins flag
 //	token    [user, until, id, opened or nil]   used tokens, sorted by these fields
 //
 // streams is one byte field in the format of type streams. Equal states give equal bytes. Encode is
 // read-only, and on a clone it needs no lock.
 func (s *Sessions) Encode(e *pack.Encoder) {
 	fields := 2
-	if len(s.endings) > 0 {
+	if len(s.unfollows) > 0 {
+		fields = 7
+	} else if len(s.endings) > 0 {
 		fields = 6
 	} else if s.movedAt != 0 {
 		fields = 5
@@ -37,6 +41,9 @@ func (s *Sessions) Encode(e *pack.Encoder) {
 	if fields > 5 {
 		head = s.endings.append(head)
 	}
+	if fields > 6 {
+		head = s.unfollows.append(head)
+	}
 	e.End(head)
 	s.ascend(new(grid.ID), 0, func(x entry) bool {
 		e.End(x.append(e.Begin(), s.untold.Has(x)))
@@ -51,6 +58,8 @@ func (s *Sessions) Encode(e *pack.Encoder) {
 func (e entry) append(b []byte, untold bool) []byte {
 	fields := 8
 	switch {
+	case e.rejoins:
+		fields = 12
 	case e.only != 0:
 		fields = 11
 	case e.removals > 0:
@@ -79,6 +88,9 @@ func (e entry) append(b []byte, untold bool) []byte {
 	if fields > 10 {
 		b = pack.AppendUint(b, uint64(e.only))
 	}
+	if fields > 11 {
+		b = pack.AppendBool(b, e.rejoins)
+	}
 	return b
 }
 
@@ -96,7 +108,7 @@ func Decode(d *pack.Decoder) (*Sessions, error) {
 	more := in.Fields(2)
 	sessions, tokens := in.Uint(), in.Uint()
 	s := New()
-	var errs [3]error
+	var errs [4]error
 	if more >= 2 {
 		s.lostSeats, errs[0] = readLinks(in)
 		s.requests, errs[1] = readLinks(in)
@@ -107,8 +119,12 @@ func Decode(d *pack.Decoder) (*Sessions, error) {
 			s.endings, errs[2] = readLinks(in)
 			more--
 		}
+		if more > 0 {
+			s.unfollows, errs[3] = readUnfollows(in)
+			more--
+		}
 	}
-	if err := errors.Join(errs[0], errs[1], errs[2], in.End(more)); err != nil {
+	if err := errors.Join(errs[0], errs[1], errs[2], errs[3], in.End(more)); err != nil {
 		return nil, fmt.Errorf("the head of sessions: %w", err)
 	}
 	if sessions > SessionsPerSlotMax || tokens > SpentPerSlotMax {
@@ -181,6 +197,10 @@ func decodeEntry(in *pack.Cursor) (x entry, untold bool, err error) {
 	}
 	if more > 0 {
 		x.only, more = Only(in.Uint())&onlyAll, more-1
+	}
+	if more > 0 {
+		x.rejoins = in.Bool()
+		more--
 	}
 	if untold && x.ends != 0 {
 		return x, false, errors.New("detached session has an unacknowledged rename")

@@ -9,12 +9,11 @@
 // request has a timeout, and an outage is a retryable UNAVAILABLE error.
 //
 // A notification is stored before it is answered. Workers then confirm it, record it and run its
-// callbacks, and retry each step through purchase.Backlog.
+// callbacks, and retry each stage through purchase.Backlog.
 package purchase
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"net/http"
 	"slices"
@@ -37,6 +36,8 @@ type Stores struct {
 	tokens   tokenCache
 	voided   atomic.Pointer[voidedList]
 
+	revocations revocations
+
 	backlog   *purchase.Backlog
 	callbacks Callbacks
 	providers func() purchase.Providers
@@ -46,6 +47,7 @@ type Stores struct {
 	drain, close     context.CancelFunc
 	running          sync.WaitGroup
 	workers          chan struct{} // holds a value for each busy worker
+	unsettled        atomic.Int64
 
 	mu            sync.Mutex
 	stats         [purchase.Custom + 1]Stats
@@ -81,16 +83,11 @@ func (s *Stores) session(store purchase.Store, override purchase.Credentials) se
 	return session{s, s.settings.Load(), store, override}
 }
 
-var errRepeated = errors.New("it is granted once: give each unit its own transaction ID")
-
 // Verify implements purchase.Stores.
 func (s *Stores) Verify(ctx context.Context, r *purchase.Receipt) ([]purchase.Purchase, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	all, err := s.session(r.Store, r.Credentials).verify(ctx, r)
-	if err == nil && purchase.HasRepeats(all) {
-		s.warn(r.Store, "a receipt lists the same product of an order twice", errRepeated)
-	}
 	s.count(r.Store, func(x *Stats) { x.Receipts.add(err) })
 	if fault.CodeOf(err) == fault.Unavailable && err != errPending {
 		s.warn(r.Store, "a receipt could not be verified", err)

@@ -20,8 +20,8 @@ type message interface {
 }
 
 func aHello() *Hello {
-	return &Hello{1, 2, ProviderCustom, "player-0001", []byte("12345678"), "test/1",
-		nil, false, false, "", false, false}
+	return &Hello{VersionMin: 1, VersionMax: 2, Provider: ProviderCustom, Credential: "player-0001",
+		Nonce: []byte("12345678"), Agent: "test/1"}
 }
 
 func aHelloWithPings() *Hello {
@@ -39,6 +39,12 @@ func aResume() *Hello {
 func aReturn() *Hello {
 	h := aResume()
 	h.AnswersPings, h.ComesBack = true, true
+	return h
+}
+
+func aReload() *Hello {
+	h := aResume()
+	h.Rejoins = true
 	return h
 }
 
@@ -85,7 +91,7 @@ func aGoodbye() *Goodbye { return &Goodbye{Shutdown, Shutdown.Text(), 1500 * tim
 func messages() []struct{ in, out message } {
 	return []struct{ in, out message }{
 		{aHello(), new(Hello)}, {aResume(), new(Hello)},
-		{aHelloWithPings(), new(Hello)}, {aReturn(), new(Hello)},
+		{aHelloWithPings(), new(Hello)}, {aReturn(), new(Hello)}, {aReload(), new(Hello)},
 		{aWelcome(), new(Welcome)}, {aResumed(), new(Welcome)},
 		{aRefreshed(), new(Welcome)}, {aRestored(), new(Welcome)},
 		{aGoodbye(), new(Goodbye)}, {someTokens(), new(Tokens)},
@@ -114,7 +120,7 @@ func TestMessagesGrowAtTheEnd(t *testing.T) {
 		optional := byte(0)
 		switch m := c.in.(type) { // Set the optional fields, or the extra field would be decoded as one of them.
 		case *Hello:
-			m.GameVersion, optional = "1.2", 4
+			m.Rejoins, optional = true, 7
 		case *Welcome:
 			m.SetBackAt, optional = 1, 1
 		}

@@ -156,14 +156,15 @@ func (c *Client) Call(
 }
 
 // CallOnce is like Call, but takes an idempotency key as its last argument. Retrying a write with
-// the same key, on any node, does not apply it again unless its stored request ID has expired. Each
-// distinct request needs its own key.
+// the same key, on any node and within grid.LastingTime, does not apply it again. Each distinct
+// request needs its own key.
 func (c *Client) CallOnce(
 	ctx context.Context, caller grid.Caller, kind grid.Kind, q grid.Request, name grid.ID,
 ) ([]byte, error) {
 	fields := q.Append(nil)
-	return c.call(ctx, caller, kind, asked{fields: fields, n: q.Fields(),
-		id: grid.RequestID{Client: name, Seq: 1, Low: 1, Mark: grid.MarkOf(fields)}})
+	id := grid.RequestID{Client: name, Seq: 1, Low: 1, Mark: grid.MarkOf(fields),
+		Life: grid.Lasting}
+	return c.call(ctx, caller, kind, asked{fields: fields, n: q.Fields(), id: id})
 }
 
 // call serves a request and records its metrics.
@@ -228,7 +229,7 @@ func (c *Client) run(
 	}
 	caller.Limits = c.StateLimits()
 	if op.Serve != nil {
-		reply, err := c.serve(ctx, caller, op, q)
+		reply, err := c.serve(grid.WithStepRequest(ctx, q.id), caller, op, q)
 		return reply, c.NoteError(err)
 	}
 	in := pack.NewCursor(q.fields)
@@ -265,6 +266,9 @@ func (c *Client) ask(
 		defer w.release()
 		return w.read(ctx, op, grid.Leader, r.Slot, body)
 	}
+	if err := budget.BeginWrite(ctx); err != nil {
+		return nil, err
+	}
 	b := c.budgets.writes
 	if op.Commit == nil {
 		b = c.budgets.shard(r.Slot)
@@ -286,6 +290,12 @@ func (c *Client) serve(
 ) (reply []byte, err error) {
 	if err := op.Allow(caller); err != nil {
 		return nil, err
+	}
+	// The client's own function.call is marked Changes too, and is not yet a write.
+	if op.Changes && caller.Script {
+		if err := budget.BeginWrite(ctx); err != nil {
+			return nil, err
+		}
 	}
 	defer func() {
 		if cause := recover(); cause != nil {
@@ -338,6 +348,10 @@ func (c *Client) command(
 	ctx context.Context, op *grid.Op, slot grid.Slot, id grid.RequestID, body []byte,
 ) ([]byte, error) {
 	op.Write = true
+	if given, found := ctx.Value(commandIDKey{}).(grid.RequestID); found {
+		id = given
+		op.Idempotent = false
+	}
 	r := &telemetry.Request{Slot: slot} // not recorded in metrics
 	return c.ask(ctx, op, r, id, body)
 }

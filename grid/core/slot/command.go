@@ -17,19 +17,27 @@ type Command struct {
 }
 
 // commandFields is the length of an encoded Command. Its elements are Slot, Kind, the four fields
-// of ID (Client, Seq, Low and Mark) and Body.
+// of ID (Client, Seq, Low and Mark) and Body. ID.Life follows unless it is grid.Brief.
 const commandFields = 7
 
 // Append appends the command in its log format.
 func (c *Command) Append(b []byte) []byte {
-	b = pack.AppendArray(b, commandFields)
+	fields := commandFields
+	if c.ID.Life != grid.Brief {
+		fields++
+	}
+	b = pack.AppendArray(b, fields)
 	b = pack.AppendUint(b, uint64(c.Slot))
 	b = pack.AppendUint(b, uint64(c.Kind))
 	b = pack.AppendBytes(b, c.ID.Client[:])
 	b = pack.AppendUint(b, c.ID.Seq)
 	b = pack.AppendUint(b, c.ID.Low)
 	b = pack.AppendUint(b, uint64(c.ID.Mark))
-	return append(b, c.Body...)
+	b = append(b, c.Body...)
+	if c.ID.Life != grid.Brief {
+		b = pack.AppendUint(b, uint64(c.ID.Life))
+	}
+	return b
 }
 
 // mark returns a fingerprint for detecting a different request that reuses the request id. Hashing
@@ -43,6 +51,11 @@ func (c *Command) Decode(in *pack.Cursor) error {
 	c.ID.Seq, c.ID.Low = in.Uint(), in.Uint()
 	mark := in.Uint()
 	c.Body = in.Raw()
+	life := uint64(grid.Brief)
+	if more > 0 {
+		life = in.Uint()
+		more--
+	}
 	if err := in.End(more); err != nil {
 		return fmt.Errorf("decode a command: %w", err)
 	}
@@ -53,11 +66,14 @@ func (c *Command) Decode(in *pack.Cursor) error {
 		return fmt.Errorf("decode a command: kind %d, want at most 65535", kind)
 	case mark > math.MaxUint32:
 		return fmt.Errorf("decode a command: mark %d, want at most 2^32-1", mark)
+	case life > uint64(grid.OfStep):
+		return fmt.Errorf("decode a command: a request id with the unknown life %d", life)
 	case len(client) != len(c.ID.Client):
 		return fmt.Errorf("decode a command: a client id of %d bytes, want 16", len(client))
 	}
 	c.Slot, c.Kind = grid.Slot(number), grid.Kind(kind)
 	c.ID.Mark = uint32(mark)
+	c.ID.Life = grid.Life(life)
 	copy(c.ID.Client[:], client)
 	return nil
 }

@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/bundle"
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/purchase"
-	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/storage"
 	"github.com/thronggrid/throng/grid/wallet"
 )
@@ -17,12 +17,14 @@ import (
 // Batch is a set of writes that commit atomically, in the order of the struct's fields. It may hold
 // more wallets and objects than a single request allows.
 type Batch struct {
-	// Purchase is optional. If it is already recorded, the batch fails with purchase.ErrSeen.
+	// Purchase is optional. If it cannot be granted, the batch fails with purchase.ErrSeen.
 	Purchase *purchase.Purchase
 	Wallets  []wallet.Change
 	Writes   []storage.Object
 	Deletes  []storage.ObjectID
 	Profiles []profile.UpdateRequest
+	// Reopened lists the stored purchases whose goods a batch from PlanRestore removes.
+	Reopened []purchase.Purchase
 
 	replacement *wallet.Change // if set, it is sent in place of the only change in Wallets
 	cause       grid.Cause
@@ -37,10 +39,9 @@ type BatchResult struct {
 }
 
 // skipped returns a function that reports whether a wallet change is left out because it has no
-// amounts and nothing to tell the ledger. Modules read a wallet with such a change. A job leaves
-// out all changes without amounts, because its request must match what any release recorded.
+// amounts and nothing to tell the ledger. Modules read a wallet with such a change.
 func (c Client) skipped(ctx context.Context) func(wallet.Change) bool {
-	notes := c.Script && !job.Recorded(ctx)
+	notes := c.Script && !c.usesOldForm(ctx)
 	return func(c wallet.Change) bool {
 		return len(c.Amounts) == 0 && (!notes || c.NoLedger || len(c.Metadata) <= len("{}"))
 	}
@@ -55,6 +56,9 @@ func (c Client) Commit(ctx context.Context, b *Batch) (result BatchResult, err e
 	}
 	walletsStart := len(parts)
 	changes := slices.DeleteFunc(slices.Clone(b.Wallets), c.skipped(ctx))
+	if err := authoritative.CheckPayment(ctx); err != nil && len(changes) > 0 {
+		return result, err
+	}
 	result.Whole = c.asksWhole(ctx, changes)
 	for chunk := range slices.Chunk(changes, wallet.ChangesMax) {
 		if q := (&wallet.UpdateRequest{Changes: chunk}); b.replacement != nil {
@@ -76,6 +80,9 @@ func (c Client) Commit(ctx context.Context, b *Batch) (result BatchResult, err e
 	}
 	for i := range b.Profiles {
 		parts = append(parts, bundle.Of(profile.Update, &b.Profiles[i]))
+	}
+	for chunk := range slices.Chunk(b.Reopened, purchase.BatchMax) {
+		parts = append(parts, bundle.Of(purchase.Record, &purchase.RecordRequest{Purchases: chunk}))
 	}
 	if len(parts) == 0 {
 		return result, nil

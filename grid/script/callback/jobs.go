@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/thronggrid/throng/grid/leaderboard"
@@ -21,7 +22,8 @@ var boardJobs = []string{job.BoardReset, job.TournamentEnd, job.TournamentReset}
 
 // IsJob reports whether a function runs as a job, which has higher limits than other calls.
 func IsJob(k nk.Key) bool {
-	return k.Mode == job.Scheduled || k.Mode == turn.JobEnded || slices.Contains(boardJobs, k.Mode)
+	return k.Mode == job.Scheduled || k.Mode == turn.JobEnded || k.Mode == job.MatchTask ||
+		slices.Contains(boardJobs, k.Mode)
 }
 
 // Plan returns the job handlers and schedules that the modules need.
@@ -49,6 +51,8 @@ func (s *Set) RunJob(ctx context.Context, j job.Job) error {
 		return s.settle(ctx, j.Subject)
 	case turn.JobEnded:
 		return s.ended(ctx, j)
+	case job.MatchTask:
+		return s.task(ctx, j)
 	case job.Scheduled:
 		return s.runJob(ctx, j, j.Subject,
 			func(vm nk.VM) ([]any, error) { return (&Due{At: j.At}).arguments(vm), nil })
@@ -60,8 +64,22 @@ func (s *Set) RunJob(ctx context.Context, j job.Job) error {
 		} else {
 			vm.Wait(read)
 		}
-		return due.arguments(vm), err
+		if err != nil {
+			return nil, fmt.Errorf("%w: %w", job.ErrInterrupted, err)
+		}
+		return due.arguments(vm), nil
 	})
+}
+
+// task runs a match's task. Its function gets the task's data.
+func (s *Set) task(ctx context.Context, j job.Job) error {
+	name, _, _ := strings.CutLast(j.Subject, "/") // without the match's id
+	if !s.Registered[nk.Key{Mode: j.Handler, Name: name}] {
+		// The task is owed, so an operator must decide.
+		return fmt.Errorf("the active version of the modules has no task %s", name)
+	}
+	return s.runJob(ctx, j, name,
+		func(nk.VM) ([]any, error) { return []any{nk.JSON(j.Data)}, nil })
 }
 
 // Due describes a job to its function. For a schedule, only At is set.
@@ -123,15 +141,13 @@ func (s *Set) runJob(
 	defer s.logAnomalies(ctx, j)
 	k := nk.Key{Mode: j.Handler, Name: name}
 	if !s.Registered[k] {
-		if n := job.ReplayOf(ctx).Before; n > 0 {
-			return fmt.Errorf("it has made %d writes, and its function is gone", n)
-		}
-		return nil // the job was created for an earlier version of the modules
+		return checkNotBegun(ctx)
 	}
 	started, timedOut := false, false
 	err := s.Runtime.Enter(ctx, k, func(vm nk.VM, run Run) error {
+		started = true
 		args, err := arguments(vm)
-		if started = err == nil; !started || args == nil {
+		if err != nil || args == nil {
 			return err
 		}
 		deadline := s.Host.Clock.Micros() + s.JobTime.Microseconds()
@@ -150,15 +166,22 @@ func (s *Set) runJob(
 	return err
 }
 
-// logAnomalies logs problems that an operator may have to correct, such as dropped jobs or a
-// resumed job that made different writes.
+// checkNotBegun returns the result of a job whose function a deploy has removed. That is no error,
+// unless the job has already written or failed, so that someone may be unpaid.
+func checkNotBegun(ctx context.Context) error {
+	if n := job.ReplayOf(ctx).Before; n > 0 {
+		return fmt.Errorf("it has made %d writes, and its function is gone", n)
+	}
+	if step := job.StepOf(ctx); step != nil && step.Failures > 0 {
+		return errors.New("it has failed before, and its function is gone")
+	}
+	return nil
+}
+
+// logAnomalies logs a resumed job that made different writes, which may need a correction.
 func (s *Set) logAnomalies(ctx context.Context, j job.Job) {
 	c := job.ReplayOf(ctx)
 	log := s.Host.Log.With("job", j.Handler, "of", j.Subject, "due", time.Unix(j.At, 0).UTC())
-	if c.Dropped > 0 {
-		s.Host.Log.Error("leaderboard reset jobs were dropped because the job queue is full",
-			"dropped", c.Dropped)
-	}
 	if c.Reloaded {
 		log.Warn("a job resumed with a different version of the modules",
 			"writes_before", c.Before)

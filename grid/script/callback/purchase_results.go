@@ -90,6 +90,10 @@ func (f *resultFields) purchase(subscription bool) purchase.Purchase {
 		p.Expires = f.micros("expiry_time")
 	} else {
 		p.Transaction = f.text("transaction_id")
+		units := f.field("quantity", nk.KindNumber).Number
+		isWhole := units == float64(int32(units))
+		f.expect(isWhole && units >= 0, "quantity", "a whole number, at least 0")
+		p.SetUnits(int(units))
 	}
 	if name := f.text("environment"); name != "" {
 		var known bool

@@ -11,14 +11,13 @@ import (
 	"github.com/thronggrid/throng/grid"
 )
 
-// WithHistory wraps a grid.Calls so that a job's operations and queries are recorded, and are
-// replayed if the job runs again. Calls made outside a job, and raw slot commands, are not
-// recorded.
+// WithHistory wraps a grid.Calls so that a job's operations, queries and commands are recorded,
+// and are replayed if the job runs again. Calls made outside a job are not recorded.
 func WithHistory(calls grid.Calls) grid.Calls { return withHistory{calls} }
 
 // WithoutHistory returns a context whose calls are not recorded, even inside a job.
 func WithoutHistory(ctx context.Context) context.Context {
-	return context.WithValue(ctx, historyKey{}, nil)
+	return context.WithValue(grid.WithStepRequest(ctx, grid.RequestID{}), historyKey{}, nil)
 }
 
 type withHistory struct{ grid.Calls }
@@ -27,9 +26,30 @@ type historyKey struct{}
 
 // historyOf returns the history of the job running in ctx, or nil outside a job.
 func historyOf(ctx context.Context) *history {
-	j, _ := ctx.Value(historyKey{}).(*history)
-	return j
+	switch v := ctx.Value(historyKey{}).(type) {
+	case *history:
+		return v
+	case Opener:
+		if run := v.Open(); run != nil {
+			return run.history
+		}
+	}
+	return nil
 }
+
+// Opener begins a run only when its step makes a call, for steps that rarely do.
+type Opener interface {
+	// Open returns the same run each time, and nil once the step has ended.
+	Open() *Run
+}
+
+// WithOpener returns a context whose calls belong to the Opener's run.
+func WithOpener(ctx context.Context, o Opener) context.Context {
+	return context.WithValue(ctx, historyKey{}, o)
+}
+
+// IsKey reports whether a context's key is the one for the step to which its calls belong.
+func IsKey(key any) bool { return key == historyKey{} }
 
 // Recorded reports whether calls with ctx are recorded in a job's history.
 func Recorded(ctx context.Context) bool { return historyOf(ctx) != nil }
@@ -60,6 +80,27 @@ func (c withHistory) Query(
 	}
 	return j.read(ctx, keyOf(kind, binary.BigEndian.AppendUint32(nil, uint32(slot)), body),
 		func(ctx context.Context) ([]byte, error) { return j.Calls.Query(ctx, slot, kind, body) })
+}
+
+// Command implements grid.Calls.
+func (c withHistory) Command(
+	ctx context.Context, slot grid.Slot, kind grid.Kind, body []byte,
+) ([]byte, error) {
+	if j := historyOf(ctx); j != nil {
+		return j.decided(j.write(ctx, commandWrite(slot, kind, body)))
+	}
+	return c.Calls.Command(ctx, slot, kind, body)
+}
+
+// Repeat implements grid.Calls. An idempotent command is recorded too, because its reply can
+// differ the second time.
+func (c withHistory) Repeat(
+	ctx context.Context, slot grid.Slot, kind grid.Kind, body []byte,
+) ([]byte, error) {
+	if Recorded(ctx) {
+		return c.Command(ctx, slot, kind, body)
+	}
+	return c.Calls.Repeat(ctx, slot, kind, body)
 }
 
 // WithStableRandom wraps a grid.Calls so that Random returns the same bytes when a job is replayed.
@@ -105,8 +146,8 @@ func (j *history) read(
 		return before.reply, before.err
 	}
 	isRetry := false
-	reply, err := j.await(ctx, stalledAfter, func(ctx context.Context) ([]byte, error) {
-		if isRetry && j.journal != nil {
+	reply, err := j.await(ctx, false, func(ctx context.Context) ([]byte, error) {
+		if isRetry {
 			j.saveAnswer(ctx)
 		}
 		isRetry = true
@@ -151,9 +192,6 @@ type Replay struct {
 	Late     int  // writes first treated as a repeat, then found to be new and sent late
 	Refused  int  // writes sent late and rejected, after the script had seen them succeed
 	Waited   bool // a call had to be retried during this run of the job
-	// Dropped counts other jobs that were dropped because the queue was full. Each dropped job is
-	// counted in only one job's Replay.
-	Dropped uint64
 }
 
 // ReplayOf reports how the job running in ctx has differed from its earlier runs so far.

@@ -10,6 +10,16 @@ func CallOutside(ctx context.Context, name string, call func() ([]byte, error)) 
 	if j == nil {
 		return call()
 	}
+	reply, err := j.callOutside(ctx, name, call)
+	if err == nil {
+		j.effects.Add(1)
+	}
+	return reply, err
+}
+
+func (j *history) callOutside(
+	ctx context.Context, name string, call func() ([]byte, error),
+) ([]byte, error) {
 	key := keyOf(0, nil, []byte(name))
 	if before, found := j.recall(key); found {
 		return before.reply, before.err
@@ -25,7 +35,7 @@ func CallOutside(ctx context.Context, name string, call func() ([]byte, error)) 
 	// Record temporary errors too. The script has seen them, and leaving one out would give each
 	// later result to the wrong call.
 	j.buffer(entryRead, key, reply, err)
-	if j.journal != nil && err == nil {
+	if err == nil && !j.journal.isNeverRetried {
 		j.buffer(entryEffect, 0, nil, nil)
 	}
 	if err := j.store(ctx, j.fresh); err != nil {

@@ -34,6 +34,7 @@ import (
 	"github.com/thronggrid/throng/grid/script/backend"
 	"github.com/thronggrid/throng/grid/script/cache"
 	"github.com/thronggrid/throng/grid/script/gamesql"
+	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/script/series"
 	"github.com/thronggrid/throng/grid/script/web"
 )
@@ -45,6 +46,8 @@ type Host struct {
 	Cache  *cache.Cache
 	Series *series.Set
 	Web    *web.Client
+	// JobRoom tells whether the job queue takes more work. It may be nil.
+	JobRoom *job.Room
 	// Version is the number of these modules. It may be nil, or 0 until they are published.
 	Version *atomic.Uint64
 	// Checksum identifies the files of these modules. It is empty if they are not deployed.
@@ -86,8 +89,11 @@ type Module struct {
 
 	// Refused is the last retryable error that a function raised in the script. TimedOut is set
 	// when an HTTP request times out. BeginCall resets both.
-	Refused    *fault.Error
-	TimedOut   bool
+	Refused  *fault.Error
+	TimedOut bool
+	// Job is set while the VM runs a step that is not a match's callback.
+	Job *job.Step
+
 	recipients backend.Recipients
 	api        backend.API
 	match      *runningMatch // nil unless the VM runs an authoritative match
@@ -100,12 +106,18 @@ func New(vm VM, h *Host) *Module {
 	return m
 }
 
-// Now returns the time that scripts see. It stands still during a match's Step.
-func (m *Module) Now() time.Time {
-	if step := m.Step(); step != nil {
-		return step.Now
+// Now returns the time that scripts see. A step sees the same times in each run.
+func (m *Module) Now() time.Time { return m.TimeOn(m.Host.Now) }
+
+// TimeOn is like Now, for another clock.
+func (m *Module) TimeOn(clock func() time.Time) time.Time {
+	if m.Job != nil {
+		return m.Job.Now
 	}
-	return m.Host.Now()
+	if around := m.Surroundings(); around != nil {
+		return around.Now(clock)
+	}
+	return clock()
 }
 
 // setSource names the function whose writes follow.

@@ -14,19 +14,24 @@ import (
 // applyLedgerFlag reads Nakama's update_ledger argument.
 func (c Call) applyLedgerFlag(n int, changes []wallet.Change) []wallet.Change {
 	if c.has(n) && !c.Arg(n).Truthy {
-		backend.SkipLedger(c.CallContext(), changes)
+		c.api.SkipLedger(c.CallContext(), changes)
 	}
 	return changes
 }
 
+const walletFailure = "failed to update user wallet"
+
 // nk.wallet_update(userId: string, changeset: Wallet, metadata?: Data,
 // updateLedger?: boolean): WalletUpdateResult - Adds whole amounts to a wallet, or throws if a
 // balance would be negative.
-// Differs: the ledger is written unless the last argument is false, and always in a job;
+// Differs: the ledger is written unless the last argument is false;
 // `previous` has 0 for a new currency
 func walletUpdate(c Call) {
-	b := c.changeWallets(c.applyLedgerFlag(4, []wallet.Change{{User: c.id(1, "user_id").OrSystem(),
-		Amounts: c.amounts(2, c.table(2)), Metadata: c.metadata(3)}}))[0]
+	changes := c.applyLedgerFlag(4, []wallet.Change{{User: c.id(1, "user_id").OrSystem(),
+		Amounts: c.amounts(2, c.table(2)), Metadata: c.metadata(3)}})
+	all, err := c.api.ChangeWallets(c.CallContext(), changes)
+	c.check(walletFailure, err)
+	b := all[0]
 	if c.JavaScript {
 		c.Return(balanceRecord(&b))
 		return
@@ -36,12 +41,13 @@ func walletUpdate(c Call) {
 }
 
 // nk.wallets_update(updates: WalletUpdate[], updateLedger?: boolean): WalletUpdateResult[] -
-// Changes several wallets atomically.
-// Differs: the ledger is written as in `wallet_update`; an unknown user fails the whole call,
-// whereas Nakama skips that user; `transaction_bytes_max` limits a call
+// Changes several wallets atomically, and skips deleted players.
+// Differs: the ledger is written as in `wallet_update`; `transaction_bytes_max` limits a call
 func walletsUpdate(c Call) {
 	changes := readList(c, 1, c.table(1), "updates", readWalletChange)
-	c.Return(list(c.changeWallets(c.applyLedgerFlag(2, changes)), balanceRecord))
+	all, err := c.api.ChangeWalletsOfPlayers(c.CallContext(), c.applyLedgerFlag(2, changes))
+	c.check(walletFailure, err)
+	c.Return(list(all, balanceRecord))
 }
 
 func (c Call) amounts(n int, changeset Value) wallet.Amounts {
@@ -66,12 +72,6 @@ func balanceRecord(b *backend.Balance) Record {
 		{"user_id", b.User.ForNakama().String()}}
 }
 
-func (c Call) changeWallets(changes []wallet.Change) []backend.Balance {
-	all, err := c.api.ChangeWallets(c.CallContext(), changes)
-	c.check("failed to update user wallet", err)
-	return all
-}
-
 // ledgerList returns a wallet's changes, newest first. After the last page Lua's cursor is "".
 // nk.wallet_ledger_list(userId: string, limit?: number, cursor?: string): WalletLedgerList - Lists
 // a wallet's changes, newest first.
@@ -88,7 +88,7 @@ func ledgerList(c Call) {
 
 // nk.wallet_ledger_update(id: string, metadata: Data): WalletLedgerResult - Adds to a ledger
 // entry's metadata.
-// Differs: takes an ID from `wallet_ledger_list`; in a job it replaces the metadata
+// Differs: takes an ID from `wallet_ledger_list`
 func ledgerUpdate(c Call) {
 	user, entry, err := c.api.Annotate(c.CallContext(), c.CheckString(1), c.encode(c.table(2)))
 	c.expect(!errors.Is(err, backend.ErrLedgerID), 1, backend.ErrLedgerID.Message)

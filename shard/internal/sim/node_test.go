@@ -164,8 +164,14 @@ func (n *node) open(l *life, o assembly.Options, err error) {
 		l.follower.start(n.w, l, at)
 		go n.supervise(l, at)
 		go n.match(l, at.LeadsSlot)
+		if n.w.payroll != nil {
+			n.w.payroll.startWorkers(l)
+		}
 		if n.w.retains {
 			n.retain(l, at)
+		}
+		if n.w.casino.outage != nil || n.w.payroll != nil {
+			n.dropStepIDs(l, at)
 		}
 		return
 	}

@@ -29,6 +29,10 @@ admin storage delete --global
 admin storage delete --user
 admin storage put --global
 admin storage put --user
+admin unsettled discard --all
+admin unsettled discard --kind
+admin unsettled retry --all
+admin unsettled retry --kind
 admin user move-login --login
 `
 

@@ -23,7 +23,7 @@ internal: [
   grid/presence.EventNames, grid/presence.MembersPerSlot, grid/presence.StreamsPerSlot,
   grid/presence/follow.Followers, grid/presence/follow.Inbox,
   grid/record., grid/record/commit., grid/script/backend.Senders, grid/script/module.Part,
-  grid/script/module.Reason, grid/session.Grace, grid/session.LinksPerSlot,
+  grid/script/module.Reason, grid/session.Grace, grid/session.LinksPerSlot, grid/session.Unfollows,
   grid/session.SessionsPerSlot, grid/session.SpentPerSlot, grid/storage.JournalUnused,
   grid/storage.Value, netio.Burst, netio.PerSecond, netio/admin.Head, netio/admin.Import,
   netio/admin/develop.LogBatch, netio/credential.Keys, netio/credential.RefreshLife,
@@ -100,7 +100,7 @@ groups:
       - {limit: grid/core/call.TransactionsMax, bounds: "concurrent database reads for requests, and separately transactions", hit: "others wait briefly or fail with UNAVAILABLE"}
       - {limit: grid/script/web.RequestsMax, bounds: "concurrent HTTP requests of scripts to one host and port", hit: "others wait briefly or fail with UNAVAILABLE"}
       - {limit: grid/core/budget.WaitingMax, bounds: "calls that wait for one dependency, such as a function, a shard or the database", hit: UNAVAILABLE}
-      - {limit: netio/internal/conns.JobsMax, bounds: "queued jobs of each type: blocking requests, token checks and account creation", hit: "RESOURCE_EXHAUSTED; an after hook is skipped, which is logged"}
+      - {limit: netio/internal/conns.JobsMax, bounds: "queued jobs of each type: blocking requests, token checks and account creation", hit: "RESOURCE_EXHAUSTED"}
       - {limit: netio/internal/requests.BlockedMax, bounds: "socket requests that wait for a script, a shard or the database, over all dependencies", hit: "others wait, up to 1,024; then RESOURCE_EXHAUSTED"}
       - {limit: netio/internal/deadline.RequestTimeMax, bounds: "the duration of a blocking request, including its wait for a worker; `script_timeout` plus 1 s applies if that is longer", hit: UNAVAILABLE}
       - {limit: grid/core/call.RepeatsBytesMax, bounds: "a node's cache of hook results for retried writes; an entry takes 128 bytes, plus the request if a hook changed it", hit: "the older half is evicted; retrying an evicted write runs its hooks again"}
@@ -151,6 +151,7 @@ groups:
       - {limit: grid/session.StreamsMax, hit: RESOURCE_EXHAUSTED}
       - {limit: grid/session.SocketStreamsMax, bounds: "streams that a realtime socket is on, unless streams_per_session_max is lowered", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/session.FollowedMax, bounds: "users that a realtime socket follows, besides its streams", hit: RESOURCE_EXHAUSTED}
+      - {limit: grid/session.UnfollowsPerSlotMax, bounds: "a backend's recent unfollows that a slot keeps, in case a failover loses their notice", hit: the oldest is forgotten}
       - {limit: grid/presence/follow.FollowersMax, bounds: "realtime sockets of one node that follow users", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/presence/follow.RequestUsersMax, bounds: "users in one presence.follow or presence.unfollow", hit: INVALID_ARGUMENT}
       - {limit: grid/presence/follow.ReplyBytesMax, bounds: "statuses in the reply to one `status_follow`", hit: RESOURCE_EXHAUSTED}
@@ -180,7 +181,12 @@ groups:
       - {limit: netio/admin/develop.LogTextBytesMax, hit: "the console shows it truncated"}
       - {limit: grid/script/module.ReasonBytesMax, bounds: "the error message of a node that cannot load the modules", hit: "it is truncated"}
       - {limit: grid/script/module.StagedMax, bounds: "how long an unfinished reload blocks other reloads if its node fails"}
-      - {limit: grid/script/job.WaitingMax, hit: "further ones are dropped"}
+      - {limit: grid/script/job.WaitingMax, bounds: "jobs in the queue", hit: "new tasks and turn-based matches get RESOURCE_EXHAUSTED"}
+      - {limit: grid/script/job.UnsettledMax, bounds: "unsettled jobs", hit: "new tasks and turn-based matches get RESOURCE_EXHAUSTED"}
+      - {limit: grid/script/job.QueueBytesMax, hit: "new tasks and turn-based matches get RESOURCE_EXHAUSTED"}
+      - {limit: grid/script/job.AttemptsMax, bounds: "runs of a failing job, purchase callback or ended", hit: "it is unsettled, and waits for an operator"}
+      - {limit: grid/script/job.ScheduleUnsettledMax, bounds: "unsettled jobs of one schedule", hit: "the schedule pauses"}
+      - {limit: grid/script/job.DataBytesMax, bounds: "the data of a match's task", hit: "an error in the match"}
       - {limit: grid/script/job.SchedulesMax, hit: "the node does not start, or the reload is refused"}
       - {limit: grid/script/job.NameBytesMax, bounds: "the name of a schedule", hit: an error in the module}
       - {limit: grid/script/job.HistoryBytesMax, bounds: "the data recorded so that a job can resume: its writes, and its reads before the last write", hit: an error in the job}
@@ -250,7 +256,8 @@ groups:
       - {limit: netio/purchase.BodyBytesMax, hit: UNAVAILABLE}
       - {limit: netio/purchase.RequestsMax, hit: UNAVAILABLE}
       - {limit: grid/purchase.TasksMax, hit: "the store gets status 500 and retries"}
-      - {limit: grid/purchase.TaskAgeMax, hit: "the notification is dropped and logged"}
+      - {limit: grid/purchase.MessageAttemptsMax, bounds: "attempts to confirm a notification with its store, over three days", hit: "it is unsettled, and waits for an operator"}
+      - {limit: grid/purchase.HistoryBytesMax, bounds: "a callback's writes, and its reads before the last write", hit: an error in the callback}
       - {limit: netio/purchase.WorkersMax, hit: "the notification is stored and handled later"}
       - {limit: netio/purchase.AcknowledgementsMax, hit: "the acknowledgement is stored and sent later"}
 
@@ -378,9 +385,11 @@ groups:
       - {limit: grid/authoritative.CallersPerUserMax, bounds: "one user's clients whose calls a match remembers", hit: "the least recently used one is forgotten"}
       - {limit: grid/authoritative.CallersMax, bounds: "all clients whose calls a match remembers", hit: "the least recently used one is forgotten"}
       - {limit: grid/authoritative.AnswersBytesMax, bounds: "the answers that a match keeps for repeated calls", hit: "the oldest are dropped; such a call is not run again, and fails with an unknown outcome"}
-      - {limit: grid/authoritative.EndedAttemptsMax, bounds: "runs of a match's failing ended callback", hit: "the match is unsettled, and waits for an operator"}
-      - {limit: grid/authoritative.UnsettledPerNodeMax, bounds: "unsettled matches per node", hit: "further ones are logged and discarded"}
-      - {limit: grid/authoritative.UnsettledTimeMax, bounds: "how long a match stays unsettled", hit: "it is logged and discarded"}
+      - {limit: grid/authoritative.SignallersMax, bounds: "jobs and callbacks whose latest signal a match remembers", hit: "the oldest one that got its answer in time is forgotten"}
+      - {limit: grid/authoritative.TasksMax, bounds: "a match's tasks that are not saved yet; from half as many, the match waits for the save", hit: "`match.task` throws"}
+      - {limit: grid/authoritative.TasksBytesMax, bounds: "the total size of those tasks", hit: "`match.task` throws"}
+      - {limit: grid/authoritative.TaskNameBytesMax, bounds: "the name of a task", hit: "`match.task` throws"}
+      - {limit: grid/authoritative.UnsettledPerNodeMax, bounds: "unsettled matches per node", hit: "creating a match fails with RESOURCE_EXHAUSTED"}
       - {limit: grid/authoritative.MatchesPerSlotMax, bounds: "matches per slot", hit: RESOURCE_EXHAUSTED}
       - {limit: grid/authoritative.MatchesPerNodeMax, bounds: "matches per node, checked when a match is created", hit: RESOURCE_EXHAUSTED}
 
@@ -562,6 +571,7 @@ groups:
   - title: Nakama's API
     limits:
       - {limit: netio/nakama.BodyBytesMax, bounds: "a REST request body or gRPC message, before and after decompression; the default of `request_bytes_max`", hit: "HTTP status 400, or gRPC status 8"}
+      - {limit: netio/nakama.AbandonedBytesMax, bounds: "results that a node keeps for players who have closed a function call", hit: "a retry runs the function again"}
       - {limit: netio/operations.KeyBytesMax, bounds: "a backend request's Idempotency-Key", hit: HTTP status 400}
 
   - title: Clusters

@@ -119,6 +119,17 @@ func (s *Shards) Apply(c *slot.Command) []byte {
 // Slots returns the slots that have been used. Do not access them while requests are running.
 func (s *Shards) Slots() map[grid.Slot]*slot.Slot { return s.slots }
 
+// EachUsed calls f for each slot that has applied a command. No request runs meanwhile.
+func (s *Shards) EachUsed(f func(grid.Slot, *slot.Slot)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for n, at := range s.slots {
+		if at.Stamp() != 0 {
+			f(n, at)
+		}
+	}
+}
+
 // Records returns the record tables.
 func (s *Shards) Records() record.Store { return s.records }
 
@@ -201,7 +212,9 @@ func (s *Shards) at(n grid.Slot) *slot.Slot {
 func (s *Shards) apply(c *slot.Command) []byte {
 	out := s.execute(c)
 	for busy := []grid.Slot{c.Slot}; len(busy) > 0; busy = busy[1:] {
-		busy = append(busy, s.deliver(busy[0])...)
+		if to := s.deliver(busy[0]); len(to) > 0 {
+			busy = append(append(busy, to...), busy[0]) // one delivery may not have taken all
+		}
 	}
 	return out
 }
