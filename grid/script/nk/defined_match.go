@@ -13,7 +13,8 @@ import (
 // match object. It calls DefinedFunctions, and they call the functions that it passes to "open".
 
 // DefinedFunctions are for the module "throng" alone. They require a prior call to
-// Module.AttachMatch, and to "open".
+// Module.AttachMatch, and to "open". A stored bundle has the module of the release that built it,
+// so every release's calls must keep working.
 var DefinedFunctions = []Function{
 	{"open", Nothing, openDefined},
 	{"attempt", Nothing, onDefined((*definedMatch).attempt)},
@@ -31,6 +32,7 @@ var DefinedFunctions = []Function{
 	{"answer", Nothing, answerDefined},
 	{"reject", Nothing, rejectDefined},
 	{"fail_join", Matches, failJoinDefined},
+	{"restored", Nothing, func(Call) {}}, // bundles of 0.7.0 call it
 	{"after", Nothing, afterDefined},
 	{"cancel", Nothing, cancelDefined},
 	{"task", Matches, taskDefined},
@@ -69,7 +71,8 @@ func openDefined(c Call) {
 	m.host = c.match.Dispatcher
 	o := defined.Options{Game: m, Host: m.host, Room: c.JobRoom,
 		Log: c.Log.With("match", match.Name(c.match.id))}
-	if c.OptBool(3, false) {
+	// A bundle of 0.7.0 passes maxPlayers instead, and cannot undo.
+	if isDurable := c.Arg(3); isDurable.Kind == KindBool && isDurable.Truthy {
 		o.Undoable = m
 	}
 	m.Match = defined.New(o, c.readDefinedState(c.table(2).Table))
