@@ -201,7 +201,7 @@ func (x *settler) runEnded(s *step) error {
 }
 
 // finishLastStep runs a step that was pending when the match ended, so that its payments are whole
-// and Ended's state accounts for them. It then turns the step into the one for Ended, if any.
+// and Ended's state accounts for them. It then replaces the step with the one for Ended, if any.
 func (x *settler) finishLastStep(s *step) error {
 	l := x.l
 	_, err := l.steps.run(s)
@@ -223,5 +223,7 @@ func (x *settler) finishLastStep(s *step) error {
 	attempts := s.attempts
 	*s = *x.newEndedStep()
 	s.attempts = attempts
-	return nil
+	// Every run of Ended must get this state, time and seed, also on another node.
+	l.steps.current = s
+	return l.keeper.storeNow(l.steps.encodeWithHistory())
 }

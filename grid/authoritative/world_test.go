@@ -255,6 +255,9 @@ func (w *world) open(module string, _ grid.ID, d authoritative.Dispatcher) (auth
 		return nil, fault.New(fault.NotFound, "there is no module")
 	}
 	c := &counter{world: w, Dispatcher: d, module: module}
+	if module == "waiter" {
+		return waiter{newDealer(c)}, nil
+	}
 	if strings.HasPrefix(module, "dealer") {
 		return newDealer(c), nil
 	}
