@@ -3,6 +3,7 @@ package authoritative
 import (
 	"cmp"
 	"context"
+	"encoding/binary"
 	"errors"
 	"time"
 
@@ -164,15 +165,18 @@ func (l *loop) create(q newMatch) error {
 
 // storeFirst stores the record of a new match.
 //
-// After an unknown outcome, it asks whether the record exists, instead of sending it again. Another
-// node may have taken the match over and ended it since, and the slot would then accept the record
-// a second time (I13). It also asks after a success with a request id, which may be an earlier
-// attempt's.
+// Its request id makes the slot refuse any other attempt to create the match, also after the match
+// has ended (I13). If the record may be another attempt's, or may have moved on since, storeFirst
+// asks whether this loop owns it.
 func (l *loop) storeFirst(c *change, request grid.RequestID) error {
+	isOfStep := request.Seq != 0
+	if !isOfStep {
+		request = l.newStartRequest()
+	}
 	_, err := l.host.repeatAs(request, c.ID, kindStart, c.append(nil))
 	isUnknown := err != nil && fault.Of(err).Unknown
-	mayBeEarlier := err == nil && request.Seq != 0
-	if isUnknown || mayBeEarlier {
+	mayBeEarlier := err == nil && isOfStep // all attempts of a step have the same mark
+	if isUnknown || mayBeEarlier || errors.Is(err, grid.ErrReused) {
 		// A claim at the record's own epoch changes nothing, and succeeds only for its owner.
 		_, err = l.host.command(kindClaim, &change{record: l.record})
 	}
@@ -183,4 +187,13 @@ func (l *loop) storeFirst(c *change, request grid.RequestID) error {
 		return errStartLost
 	}
 	return err
+}
+
+// newStartRequest returns the request id that all attempts to create the match share. Its random
+// mark tells them apart, so the first one needs no further command to learn that it was the first.
+func (l *loop) newStartRequest() grid.RequestID {
+	var mark [4]byte
+	l.host.slots().Random(mark[:])
+	return grid.RequestID{Client: l.record.ID, Seq: 1, Low: 1,
+		Mark: binary.LittleEndian.Uint32(mark[:])}
 }

@@ -105,3 +105,21 @@ func TestLostReplyDoesNotReviveAMatch(t *testing.T) {
 		slottest.Equal(w.T, fault.CodeOf(err), fault.NotFound)
 	})
 }
+
+func TestLateCreateDoesNotRestartAMatch(t *testing.T) {
+	for name, leader := range map[string]uint32{"on the same node": 1, "on the next leader": 2} {
+		t.Run(name, func(t *testing.T) {
+			inWorld(t, func(w *world) {
+				id := w.create("saved")
+				slottest.Must(w.T, w.hosts[2].Stop(w.Context(), id))
+				w.lead(leader)
+				time.Sleep(time.Minute)
+
+				_, err := w.hosts[2].Ask(w.Context(), id, authoritative.CreateMessage(id, "saved"))
+				slottest.Equal(w.T, fault.CodeOf(err), fault.Aborted)
+				_, err = call.Do(w.Context(), w.calls, backend, authoritative.Get, &authoritative.GetRequest{ID: id})
+				slottest.Equal(w.T, fault.CodeOf(err), fault.NotFound)
+			})
+		})
+	}
+}

@@ -65,8 +65,7 @@
 //	I11 A step writes only after the checkpoint has the step, and the history up to that write.
 //	I12 Ended runs only after the end is stored. The record remains until Ended has succeeded, or
 //	    an operator or a limit has discarded it.
-//	I13 The record that one call of Init produces is stored at most once, so an ended match
-//	    never resumes. A request that arrives after the end can create a new one with the same id.
+//	I13 An id names one match. An ended match never resumes, and no late request creates it again.
 //	I14 A seat is held in the match's running time, so downtime never counts against it.
 //	I15 A spectator has no seat, and gets only what is for everyone.
 //	I16 A match with checkpoints confirms a reserved seat only once a checkpoint has it.

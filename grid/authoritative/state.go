@@ -50,8 +50,8 @@ var queries = grid.Handlers[*Matches]{
 	kindGetPart: grid.Query((*Matches).getPart),
 }
 
-// Apply executes a command from a host. All commands are idempotent, except that kindStart
-// stores a record again once the match has ended.
+// Apply executes a command from a host. All commands are idempotent, except for kindStart, which
+// therefore has a request id.
 func (s *Matches) Apply(t *grid.Turn, kind grid.Kind, body, out []byte) ([]byte, error) {
 	return commands.Run(s, unknownCommandPrefix, t, kind, body, out)
 }
