@@ -16,7 +16,8 @@ func TestTurnRules(t *testing.T) {
 	assert(nk.turn_match_get(id, nk.uuid_v4()) == nil)
 	for move, want in pairs({refuse = "not so", nothing = "returned no state", fn = "cannot be kept",
 		stranger = "not in the match", number = "invalid user id", long = "up to 31536000 seconds",
-		large = "more than 131072 bytes", nested = "cannot change matches"}) do
+		large = "more than 131072 bytes", nested = "cannot change matches", pay = "cannot pay",
+		batch = "cannot pay"}) do
 		local ok, err = pcall(nk.turn_match_play, id, a, 1, move)
 		assert(not ok and err[1]:find(want, 1, true), move .. ": " .. tostring(ok or err[1]))
 		assert(move ~= "refuse" or err[2] == 3)
@@ -44,6 +45,8 @@ func TestTurnRules(t *testing.T) {
 		long = function(m) return {}, m.next, 1e9 end,
 		large = function() return {string.rep("a", 200000)} end,
 		nested = function(m, user) nk.turn_match_leave(m.match_id, user) end,
+		pay = function(_, user) nk.wallet_update(user, {coins = 1}) end,
+		batch = function(_, user) nk.multi_update({}, {}, {}, {{user_id = user, changeset = {coins = 1}}}) end,
 		draw = function(m, user) m.state[user] = m.state[user] + 1 return m.state, m.next end,
 	}
 	assert(not pcall(nk.register_turn_based, {init = print, move = print}, "no view"))

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/bundle"
 	"github.com/thronggrid/throng/grid/profile"
 	"github.com/thronggrid/throng/grid/purchase"
@@ -56,7 +55,7 @@ func (c Client) Commit(ctx context.Context, b *Batch) (result BatchResult, err e
 	}
 	walletsStart := len(parts)
 	changes := slices.DeleteFunc(slices.Clone(b.Wallets), c.skipped(ctx))
-	if err := authoritative.CheckPayment(ctx); err != nil && len(changes) > 0 {
+	if err := checkPayment(ctx); err != nil && len(changes) > 0 {
 		return result, err
 	}
 	result.Whole = c.asksWhole(ctx, changes)

@@ -35,9 +35,24 @@ func (c Client) asksWhole(ctx context.Context, changes []wallet.Change) bool {
 	return c.Script && len(changes) <= wholeChanges && !job.Recorded(ctx)
 }
 
+type paymentRefusalKey struct{}
+
+// WithoutPayments returns the context for code that can run twice. Changing a wallet fails there
+// with the given error.
+func WithoutPayments(ctx context.Context, why error) context.Context {
+	return context.WithValue(ctx, paymentRefusalKey{}, why)
+}
+
+func checkPayment(ctx context.Context) error {
+	if why, isRefused := ctx.Value(paymentRefusalKey{}).(error); isRefused {
+		return why
+	}
+	return authoritative.CheckPayment(ctx)
+}
+
 // UpdateWallets applies up to wallet.ChangesMax non-empty changes atomically.
 func (c Client) UpdateWallets(ctx context.Context, changes []wallet.Change) (BatchResult, error) {
-	if err := authoritative.CheckPayment(ctx); err != nil {
+	if err := checkPayment(ctx); err != nil {
 		return BatchResult{}, err
 	}
 	q := &wallet.UpdateRequest{Changes: changes}

@@ -17,6 +17,9 @@ import (
 // deciding is the context key that marks calls made from a turn-based game's rule functions.
 type deciding struct{}
 
+var errPaysInRules = fault.New(fault.FailedPrecondition, "a turn-based game's rules cannot pay, "+
+	"because they can run twice: note the amount in the state, and pay in ended")
+
 // Decide runs a turn-based game's script rules for one event, such as a move. It implements
 // turn.Rules.
 func (s *Set) Decide(ctx context.Context, m *turn.Match, e turn.Event) (o turn.Outcome, err error) {
@@ -37,6 +40,7 @@ func (s *Set) Decide(ctx context.Context, m *turn.Match, e turn.Event) (o turn.O
 	// When a job makes a move, only the move belongs in the job's history. Do not record the calls
 	// that the game's rule functions make while handling it.
 	ctx = context.WithValue(job.WithoutHistory(ctx), deciding{}, true)
+	ctx = backend.WithoutPayments(ctx, errPaysInRules)
 	err = s.Runtime.Enter(ctx, k, func(vm nk.VM, run Run) error {
 		o, err = s.decide(vm, m, e, func(rule nk.Key, n int, args ...any) ([]nk.Value, error) {
 			k = rule // an error is attributed to the last rule that ran
