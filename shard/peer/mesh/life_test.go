@@ -118,6 +118,11 @@ func TestStuck(t *testing.T) {
 		b.mu.Lock()
 		b.mu.keepalive.Stop() // otherwise node b would time out and close the connection
 		b.mu.Unlock()
+		// A read that has begun still completes. It would otherwise make room while the queue fills.
+		if err := a.Tell(2, peer.Pushes, nil); err != nil {
+			t.Fatal(err)
+		}
+		synctest.Wait()
 		sent, err := 0, error(nil)
 		for ; err == nil; sent++ {
 			err = a.Tell(2, peer.Pushes, make([]byte, 10_000))
