@@ -10,7 +10,7 @@ TARGETS  ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
 .DEFAULT_GOAL := help
 .PHONY: help build build-pgo run cluster release release-sdks image test test-postgres test-crashes test-released race
-.PHONY: suites test-long test-mono sim sim-scenarios sim-preempted mutants-core stress fuzz soak vulncheck generate profile bench fmt
+.PHONY: suites test-long test-mono sim sim-hundred sim-scenarios sim-preempted mutants-core stress fuzz soak vulncheck generate profile bench fmt
 
 # Gives the rest of a recipe's line the build flags that all targets share.
 shared = source .ci/env &&
@@ -73,8 +73,12 @@ race: ## Run the tests of the concurrent core with the race detector
 # The simulation's tests that are not scenarios.
 random = '^Test(Sim|Replay)$$'
 
-sim: ## Run the simulation from seed FIRST (1): 100 seeds and the scenarios, or only SEEDS seeds; a failure can be replayed
+sim: ## Run the simulation from seed FIRST (1): 40 seeds and the scenarios, or only SEEDS seeds; a failure can be replayed
 	@$(suite) run sim -sim.first=$(FIRST) $(if $(SEEDS),-run=$(random) -sim.seeds=$(SEEDS)) $(if $(REPLAYS),-sim.replays=$(REPLAYS))
+
+# This many seeds also check that the simulation is busy enough to find bugs.
+sim-hundred:
+	$(shared) go tool sim -run='^TestSim$$' -timeout=2h -sim.seeds=100
 
 sim-scenarios: ## Run each of the simulation's scenarios on SEEDS (50) seeds from FIRST (1)
 	$(shared) go tool sim -skip=$(random) -sim.first=$(FIRST) -sim.seeds=$(or $(SEEDS),50)

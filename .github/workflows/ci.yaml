@@ -18,7 +18,8 @@ jobs:
           [
             build, check, test, test-postgres, test-crashes, test-released, race, mutants-core, sim,
             suite-server, suite-cluster, suite-restore, suite-deploy, suite-sdks, suite-modules, suite-console,
-            suite-docs, suite-tools, suite-benchmarks, suite-race, suite-race-sim, suite-mutants, suite-mutants-nemesis,
+            suite-docs, suite-tools, suite-benchmarks, suite-race, suite-seeds, suite-race-sim,
+            suite-mutants, suite-mutants-nemesis,
           ]
     uses: ./.github/workflows/stage.yaml
     with:

@@ -9,7 +9,7 @@ type suite struct {
 	summary  string
 	needs    []string // arguments of .ci/test-needs
 	parts    []part
-	alsoMake string // a target of the Makefile, for tests that are not written in Go
+	alsoMake string // a target of the Makefile, for tests that are not in Go or need other flags
 	// subjects are the files and directories whose changes call for this suite, besides its own
 	// tests and their helpers. The gate's suites always run, and so have none.
 	subjects []string

@@ -218,6 +218,11 @@ var suites = []suite{{
 	}},
 	subjects: list("netio shard durable grid js lua"),
 }, {
+	name:     "seeds",
+	summary:  "100 seeds of the simulation, which must have enough of every event and fault",
+	alsoMake: "sim-hundred",
+	subjects: list("shard durable grid"),
+}, {
 	name:    "race-sim",
 	summary: "The race detector on the simulation's scenarios",
 	needs:   list("gcc"),

@@ -2,4 +2,4 @@
 
 package sim
 
-const seedsDefault = 100
+const seedsDefault = 40
