@@ -34,7 +34,7 @@ func IsRecordStep(client ID) bool { return client == RecordStep(client) }
 // stepBytes is the part of a RequestID.Client that identifies the step. Part changes the rest.
 const stepBytes = 12
 
-// StepOf returns a key that is equal for the client id of a step and those of all its parts.
+// StepOf returns the key that the client ids of a step and of all its parts have in common.
 func StepOf(client ID) ID {
 	clear(client[stepBytes:])
 	return client

@@ -93,7 +93,7 @@ type Dispatcher interface {
 
 	// The other methods serve package defined.
 
-	// Surroundings returns those of the running callback, or nil if it needs none.
+	// Surroundings returns the running callback's context, or nil if it needs none.
 	Surroundings() *Surroundings
 	// Roster returns who is in the match. The handler must not change it.
 	Roster() *roster.Roster

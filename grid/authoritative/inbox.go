@@ -24,7 +24,7 @@ type request struct {
 	do        func(*loop) ([]byte, error)
 	done      answer
 	joiner    grid.SessionID // the joining session, if this is a join attempt
-	seats     []grid.ID      // the users for whom it reserves seats
+	seats     []grid.ID      // the users who get reserved seats
 	awaits    bool           // it is askJoined for the joiner, instead of a join attempt
 	handsOver bool           // a handover request, which is served even without the lease
 	reads     bool           // it changes nothing

@@ -113,7 +113,7 @@ func (b *Backlog) Retry(ctx context.Context, name string) (subject grid.ID, _ er
 	})
 }
 
-// Discard deletes an unsettled task. Its results are those of Retry.
+// Discard deletes an unsettled task. It has the same results as Retry.
 func (b *Backlog) Discard(ctx context.Context, name string) (subject grid.ID, _ error) {
 	return b.changeUnsettled(ctx, name, func(tx record.Tx, t *Task, _ int64) error {
 		_, err := pop(tx, t)

@@ -114,7 +114,8 @@ func (s *Matches) Tick(t *grid.Turn) {
 	for n := 0; n < dueAtOnce && s.Due() <= t.Stamp; n++ {
 		m := s.find(grid.ID([]byte(s.next[len(s.next)-idBytes:]))).clone()
 		isGivenUp := t.FeatureLevel < keepLevel && m.late && m.tries >= triesMax
-		if m.Deadline <= now && (m.ended() || isGivenUp) {
+		isOver := m.ended() || isGivenUp
+		if m.Deadline <= now && isOver {
 			s.remove(t, m)
 			continue
 		}

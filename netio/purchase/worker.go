@@ -27,7 +27,8 @@ func (s *Stores) Run(ctx context.Context) {
 			s.resumeAcknowledging(ctx)
 		}
 		// Tasks may remain from a store whose endpoint was removed.
-		if s.backlog.Queues() && (s.hasEndpoints() || i%60 == 0) {
+		isDue := s.hasEndpoints() || i%60 == 0
+		if s.backlog.Queues() && isDue {
 			if err := s.poll(ctx); err != nil && ctx.Err() == nil && i%60 == 0 {
 				s.log.Warn("failed to read the stores' waiting notifications", "error", err)
 			}

@@ -244,7 +244,10 @@ func await(ctx context.Context, f func()) {
 
 // AwaitJobs waits until this node runs no job and no notification to everyone, or ctx ends.
 func (n *Node) AwaitJobs(ctx context.Context) {
-	for (!n.jobs.isIdle() || n.engine.Sending()) && ctx.Err() == nil {
+	for ctx.Err() == nil {
+		if n.jobs.isIdle() && !n.engine.Sending() {
+			return
+		}
 		_ = clock.Sleep(ctx, n.options.Clock, reloadPollEvery)
 	}
 }

@@ -18,7 +18,7 @@ type Source struct {
 	seeded *rand.ChaCha8 // nil until the step draws a number, which most do not
 }
 
-// Use makes the next numbers those of a step, or unrepeatable ones if that is nil.
+// Use draws the next numbers from a step's seed. With a nil step, they cannot be repeated.
 func (s *Source) Use(step Seeder) { *s = Source{step: step} }
 
 func (s *Source) ofStep() *rand.ChaCha8 {

@@ -63,7 +63,7 @@ func Retry(ctx context.Context, calls grid.Calls, id uint64) error {
 	return err
 }
 
-// Discard deletes an unsettled job without running it again. Its errors are those of Retry.
+// Discard deletes an unsettled job without running it again. It has the same errors as Retry.
 func Discard(ctx context.Context, calls grid.Calls, id uint64) error {
 	_, err := calls.Command(ctx, home(), kindDiscard, appendJobID(nil, jobID{id}))
 	return err

@@ -62,7 +62,7 @@ func (m *Module) AttachMatch(name string, id grid.ID, d authoritative.Dispatcher
 	m.match = &runningMatch{Dispatcher: d, MatchBinding: b, id: id}
 }
 
-// Surroundings returns those of the running callback of a defined match, or nil.
+// Surroundings returns the context of a defined match's running callback, or nil.
 func (m *Module) Surroundings() *authoritative.Surroundings {
 	if m.match == nil {
 		return nil

@@ -13,10 +13,10 @@ import (
 )
 
 // A subscription to another user's status stream is a stored follow. Its presence changes come from
-// the follow.Tracker, like those of any follow, because a broadcast can lose them. Only the
+// the follow.Tracker, as for any other follow, because a broadcast can lose them. Only the
 // stream's owner gets them by broadcast.
 
-// storedFollow returns the user whom a subscription of k would follow.
+// storedFollow returns the user that a subscription of k would follow.
 func (l *Loop) storedFollow(k *Member, key []byte) (user grid.ID, ok bool) {
 	if !l.fan.tracks(key) {
 		return user, false

@@ -146,7 +146,8 @@ func (l *Loop) after(k *Conn, h *hooked, f wire.Frame) (taken bool) {
 				return
 			}
 			k.unhook()
-			if h.op.Relay == 0 && !h.op.Receipt || h.flags&wire.NoReply == 0 {
+			maySkipReply := h.op.Relay != 0 || h.op.Receipt
+			if !maySkipReply || h.flags&wire.NoReply == 0 {
 				k.Answer(h.q.Kind, wire.Reply, h.q.ID, reply)
 			}
 			k.ServeParked()

@@ -45,8 +45,11 @@ func newSettler(discard bool, cmd *cobra.Command) *cobra.Command {
 	cmd.Flags().StringVar(&source.kind, "kind", "", kindUsage)
 	cli.MarkChoosesPlayers(cmd.Flags(), "kind")
 	cmd.Args = cobra.MatchAll(cmd.Args, func(cmd *cobra.Command, _ []string) error {
+		if !cmd.Flags().Changed("kind") {
+			return nil
+		}
 		// An empty variable must not choose every kind.
-		if cmd.Flags().Changed("kind") && (source.kind == "" || !s.all) {
+		if source.kind == "" || !s.all {
 			return exit.Usagef("--kind needs a value, and --all")
 		}
 		return nil
