@@ -125,6 +125,9 @@ func (r *interpreter) OpenMatch(
 		h.dispatcher.RawSetString(definedMember, h.tableOf(nk.DefinedFunctions))
 	}
 	h.code.Host, h.code.Context = h.hostTables(libraries), h.context
+	if h.has(definedField) { // a repeated callback must iterate in the order of its first run
+		h.code.BeforeSaving = sandbox.ForgetDeletedKeys
+	}
 	h.SetBaseline()
 	return h, nil
 }

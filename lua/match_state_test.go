@@ -69,3 +69,34 @@ func TestMatchSeesRenamedSender(t *testing.T) {
 		}
 	}
 }
+
+// A callback that runs again after a crash must pay the same players in the same order.
+func TestDefinedMatchIteratesAlikeAfterARestore(t *testing.T) {
+	open, _ := openMatch(t, `M.throng_defined = {state = print}
+		function M.match_init()
+			local ready = {}
+			for _, name in ipairs({"ann", "bob", "cy"}) do ready[name] = true end
+			ready.ann = nil
+			return ready, 1, ""
+		end
+		function M.match_signal(_, _, _, ready)
+			ready.ann = true
+			local order = ""
+			for name in pairs(ready) do order = order .. name end
+			return ready, order
+		end`)
+	first, _ := open()
+	settings, _ := first.Init(nil)
+	saved, err := first.Save()
+	if err != nil {
+		t.Fatal(err)
+	}
+	second, _ := open()
+	if err := second.Restore(1, settings, saved); err != nil {
+		t.Fatal(err)
+	}
+	want, _ := first.Signal(1, "")
+	if got, err := second.Signal(1, ""); got != want || got == "" {
+		t.Errorf("the order is %q after a restore, and was %q: %v", got, want, err)
+	}
+}

@@ -138,12 +138,29 @@ func arrayLength(t *lua.LTable) int { return len(*tableArray.of(unsafe.Pointer(t
 // dropDeletedKeys only when a key is added, which is also when Lua rehashes. A deleted key is kept
 // if a suspended call may still need it to continue iterating.
 func (h *Shared) dropDeletedKeys(t *lua.LTable) {
-	p := unsafe.Pointer(t)
-	live := len(*tableByString.of(p)) + len(*tableByOther.of(p))
-	if n := len(*tableKeys.of(p)); n%1024 != 0 || n <= 2*live {
-		return
+	listed, live := countKeys(t)
+	if listed%1024 == 0 && listed > 2*live {
+		keepLiveKeys(t, h.suspendedValues())
 	}
-	inUse := h.suspendedValues()
+}
+
+// ForgetDeletedKeys makes a table iterate as a copy of it would, even if a deleted key is added
+// again. gopher-lua would give that key its old position. No call may be iterating over the table.
+func ForgetDeletedKeys(t *lua.LTable) {
+	if listed, live := countKeys(t); listed > live {
+		keepLiveKeys(t, nil)
+	}
+}
+
+// countKeys returns the length of a table's key list, and how many of those keys have values.
+func countKeys(t *lua.LTable) (listed, live int) {
+	p := unsafe.Pointer(t)
+	return len(*tableKeys.of(p)), len(*tableByString.of(p)) + len(*tableByOther.of(p))
+}
+
+func keepLiveKeys(t *lua.LTable, inUse map[lua.LValue]bool) {
+	p := unsafe.Pointer(t)
+	_, live := countKeys(t)
 	keys, index := make([]lua.LValue, 0, live), make(map[lua.LValue]int, live)
 	for _, key := range *tableKeys.of(p) {
 		if t.RawGetH(key) != lua.LNil || inUse[key] {

@@ -11,7 +11,7 @@ import (
 // replaced.
 var safe = map[string][]string{
 	lua.BaseLibName:      {"getmetatable", "rawequal", "rawget", "type"},
-	lua.OsLibName:        {"clock"},
+	lua.OsLibName:        {},
 	lua.CoroutineLibName: {"create", "resume", "running", "status", "wrap", "yield"},
 }
 

@@ -13,12 +13,17 @@ import (
 // nodes agree on when a day begins.
 func (s *State) openTime(t *lua.LTable) {
 	s.SetFuncs(t, map[string]lua.LGFunction{
-		"time": method((*State).time),
-		"date": method((*State).date),
+		"time":  method((*State).time),
+		"date":  method((*State).date),
+		"clock": method((*State).clock),
 		"difftime": func(l *lua.LState) int {
 			return pushNumber(l, checkInt(l, 1)-optInt(l, 2, 0))
 		},
 	})
+}
+
+func (s *State) clock(l *lua.LState) int {
+	return returning(l, lua.LNumber(float64(s.Now().UnixMicro())/1e6))
 }
 
 func (s *State) time(l *lua.LState) int {

@@ -20,6 +20,8 @@ type Code struct {
 	// Context is the match's context table. The server fills it, and scripts may add their own
 	// fields. Load copies those added fields from the saved state into this table.
 	Context *lua.LTable
+	// BeforeSaving, if set, is called with each table that Save copies.
+	BeforeSaving func(*lua.LTable)
 }
 
 const (

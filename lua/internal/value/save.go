@@ -118,6 +118,9 @@ func (s *saver) table(t *lua.LTable, depth int) error {
 		return fmt.Errorf("its tables are nested deeper than %d", depthMax)
 	}
 	s.tables[t] = len(s.tables)
+	if s.code.BeforeSaving != nil {
+		s.code.BeforeSaving(t)
+	}
 	if t.Metatable != lua.LNil {
 		s.b = pack.AppendArray(pack.AppendUint(pack.AppendArray(s.b, 2), savedObject), 2)
 	}
