@@ -112,15 +112,41 @@ func (c *call) subscriptionGetByProductId(user, product string) *api.ValidatedSu
 	return c.subscription(ok(client.Subscription(c.ctx, idOf(user, "user"), product, now)))
 }
 
-// quantityField is the number of an unknown field of api.ValidatedPurchase, which has no quantity.
-const quantityField = 1000
+// These unknown fields of api.ValidatedPurchase carry what Nakama's message cannot.
+const (
+	quantityField  = 1000
+	ungrantedField = 1001
+)
+
+func addUnknownField(v *api.ValidatedPurchase, number protowire.Number, value uint64) {
+	fields := protowire.AppendTag(v.ProtoReflect().GetUnknown(), number, protowire.VarintType)
+	v.ProtoReflect().SetUnknown(protowire.AppendVarint(fields, value))
+}
+
+// unknownField returns the value from addUnknownField, or 0.
+func unknownField(v *api.ValidatedPurchase, wanted protowire.Number) uint64 {
+	for fields := v.ProtoReflect().GetUnknown(); len(fields) > 0; {
+		number, _, size := protowire.ConsumeField(fields)
+		if size < 0 {
+			break
+		}
+		if number == wanted {
+			value, _ := protowire.ConsumeVarint(fields[protowire.SizeTag(number):])
+			return value
+		}
+		fields = fields[size:]
+	}
+	return 0
+}
 
 // Purchase converts a one-time purchase.
 func Purchase(p *purchase.Purchase) *api.ValidatedPurchase {
 	v := purchaseFields(p)
 	if units := p.Units(); units > 1 {
-		field := protowire.AppendTag(nil, quantityField, protowire.VarintType)
-		v.ProtoReflect().SetUnknown(protowire.AppendVarint(field, uint64(units)))
+		addUnknownField(v, quantityField, uint64(units))
+	}
+	if p.SeenBefore && p.Ungranted {
+		addUnknownField(v, ungrantedField, 1)
 	}
 	return v
 }
@@ -128,13 +154,13 @@ func Purchase(p *purchase.Purchase) *api.ValidatedPurchase {
 // PurchaseQuantity returns how many units of its product a purchase has. Nakama does not have this
 // method.
 func (m *Module) PurchaseQuantity(v *api.ValidatedPurchase) int64 {
-	field := v.ProtoReflect().GetUnknown()
-	number, _, size := protowire.ConsumeTag(field)
-	if number != quantityField {
-		return 1
-	}
-	units, _ := protowire.ConsumeVarint(field[size:])
-	return int64(units)
+	return max(1, int64(unknownField(v, quantityField)))
+}
+
+// PurchaseGranted reports whether PurchaseGrant had given the goods of a notification's purchase.
+// Nakama does not have this method.
+func (m *Module) PurchaseGranted(v *api.ValidatedPurchase) bool {
+	return v.GetSeenBefore() && unknownField(v, ungrantedField) == 0
 }
 
 // PurchaseGrant records a validated purchase, changes its user's wallet and writes objects, all in

@@ -17,7 +17,7 @@ import (
 // declarationOf returns the script function whose declared writes a method of Module shares.
 func declarationOf(method string) (script.Function, bool) {
 	switch method {
-	case "Attach", "GetFleetManager", "GetFleetManagerByName", "InStep", "PurchaseQuantity":
+	case "Attach", "GetFleetManager", "GetFleetManagerByName", "InStep", "PurchaseGranted", "PurchaseQuantity":
 		return script.Function{Name: method, Writes: script.Nothing}, true
 	case "ReadFile":
 		method = "FileRead"

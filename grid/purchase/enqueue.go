@@ -110,6 +110,7 @@ func (n Notification) enqueue(tx record.Tx, now int64, mayOmitCount bool) error 
 	// Keep no personal data but the payload, and not even that if it is about a deleted player.
 	n.Purchase.User, n.Purchase.Notification = grid.ID{}, ""
 	n.Purchase.SeenBefore = stored.Response != ""
+	n.Purchase.Ungranted = stored.Ungranted
 	isUnowned := stored.User == (grid.ID{})
 	if isUnowned && !stored.unclaimed() {
 		n.Payload = "{}"

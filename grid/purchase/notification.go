@@ -122,6 +122,9 @@ func (n *Notification) describe(stored *Purchase) {
 	n.Purchase.SeenBefore, n.Purchase.Response = stored.Response != "", n.Payload
 }
 
+// WasGranted reports whether the player had got the goods of a notification's purchase.
+func (p *Purchase) WasGranted() bool { return p.SeenBefore && !p.Ungranted }
+
 // movesMoney reports whether the notification is about a payment or a refund. The game needs those
 // even if they are late, whereas the others only describe a state.
 func (n *Notification) movesMoney() bool {

@@ -229,7 +229,9 @@ func (b *Backlog) Take(ctx context.Context, subject grid.ID) (taken *Task, _ err
 		if err = t.put(tx); stored != nil {
 			// A validation since the refund has granted the goods by itself.
 			seen := stored.Subscription || t.Notification.Purchase.SeenBefore
+			wasUngranted := t.Notification.Purchase.Ungranted
 			t.Notification.describe(stored)
+			t.Notification.Purchase.Ungranted = stored.Ungranted || wasUngranted
 			t.Notification.Purchase.SeenBefore = t.Notification.Purchase.SeenBefore && seen
 		}
 		if t.HasWritten() {

@@ -162,6 +162,28 @@ func TestPaymentsInATest(t *testing.T) {
 	}
 }
 
+func TestRefundSaysWhetherGoodsWereGranted(t *testing.T) {
+	const game = `export const InitModule = (ctx, logger, nk, initializer) => {
+		initializer.registerPurchaseNotificationApple((ctx, logger, nk, purchase, details, type) => {
+			if (purchase.granted) nk.walletUpdate(purchase.userId, {gems: type === "REFUNDED" ? -100 : 100})
+		})
+	}`
+	const setup = `const a = t.player("a"), receipt = t.receipt("apple", "gems")
+		const validate = () => t.nk.purchaseValidateApple(a, receipt).validatedPurchases[0]
+		const gemsAfter = (type) => { t.notify(receipt, type); return t.nk.accountGetId(a).wallet.gems }
+		t.nk.walletUpdate(a, {gems: 500});`
+	for name, code := range map[string]string{
+		"granted": `t.nk.purchaseGrant(validate(), {gems: 100})
+			t.equal(gemsAfter("REFUNDED"), 500); t.equal(gemsAfter("REFUND_REVERSED"), 600)`,
+		"only validated": `validate(); t.equal(gemsAfter("REFUNDED"), 500); t.equal(gemsAfter("REFUND_REVERSED"), 500)
+			t.ok(t.nk.purchaseGrant(validate(), {gems: 100}))`,
+	} {
+		if got := run(t, game, setup+code); got != "" {
+			t.Errorf("%s: %s", name, got)
+		}
+	}
+}
+
 func TestBadDefinitionIsNamed(t *testing.T) {
 	// defineMatch finds the first two mistakes, and the server the others.
 	for definition, field := range map[string]string{

@@ -24,7 +24,7 @@ func (s *Set) PurchaseCallback(store purchase.Store, subscription bool) purchase
 				_, err := run(k, 0, n)
 				return err
 			}
-			_, err := run(k, 0, s.Host.StoredPurchase(&n.Purchase), n.Payload, n.Type,
+			_, err := run(k, 0, s.Host.NotifiedPurchase(&n.Purchase), n.Payload, n.Type,
 				n.Key().String(), n.PaymentKey().String())
 			return err
 		})

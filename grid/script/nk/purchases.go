@@ -53,6 +53,14 @@ func (h *Host) Purchase(p *purchase.Purchase) Record {
 	return append(purchaseFields(p), Field{"quantity", p.Units()})
 }
 
+// NotifiedPurchase is like StoredPurchase, for the callback of a store's notification.
+func (h *Host) NotifiedPurchase(p *purchase.Purchase) Record {
+	if p.Subscription {
+		return h.StoredPurchase(p)
+	}
+	return append(h.StoredPurchase(p), Field{"granted", p.WasGranted()})
+}
+
 // StoredPurchase is like Purchase, but refund_time is 0 instead of nil if there was no refund, as
 // in Nakama's lists and notifications.
 func (h *Host) StoredPurchase(p *purchase.Purchase) Record {

@@ -1732,8 +1732,10 @@ declare namespace nkruntime {
   interface ValidateSubscriptionResponse { validatedSubscription: ValidatedSubscription }
   interface ValidatedPurchaseList { validatedPurchases: ValidatedPurchase[]; cursor?: string; prevCursor?: string }
   interface SubscriptionList { validatedSubscriptions: ValidatedSubscription[]; cursor?: string; prevCursor?: string }
-  type PurchaseNotificationAppleFunction = Handler<[purchase: ValidatedPurchase, providerPayload: string, type: StoreNotificationType, id: string, payment: string]>;
-  type PurchaseNotificationGoogleFunction = Handler<[purchase: ValidatedPurchase, providerPayload: string, type: StoreNotificationType, id: string, payment: string]>;
+  /** If granted is false, nk.purchaseGrant had given no goods for the purchase, so there are none to take or give back. */
+  type NotifiedPurchase = ValidatedPurchase & {granted: boolean};
+  type PurchaseNotificationAppleFunction = Handler<[purchase: NotifiedPurchase, providerPayload: string, type: StoreNotificationType, id: string, payment: string]>;
+  type PurchaseNotificationGoogleFunction = Handler<[purchase: NotifiedPurchase, providerPayload: string, type: StoreNotificationType, id: string, payment: string]>;
   type SubscriptionNotificationAppleFunction = Handler<[subscription: ValidatedSubscription, providerPayload: string, type: StoreNotificationType, id: string, payment: string]>;
   type SubscriptionNotificationGoogleFunction = Handler<[subscription: ValidatedSubscription, providerPayload: string, type: StoreNotificationType, id: string, payment: string]>;
   /** Times are in Unix seconds. */
