@@ -12,6 +12,8 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/script"
+	"github.com/thronggrid/throng/js"
 	"github.com/thronggrid/throng/netio/admin"
 )
 
@@ -54,4 +56,10 @@ func TestDeployReportWaitsForSwitchingMatches(t *testing.T) {
 	check("deploy", func() (admin.Modules, error) { return n.modules(t.Context(), true) },
 		admin.EarlierVersion{Version: 1, Matches: 1})
 	check("rollback", func() (admin.Modules, error) { return n.rollBackModules(t.Context(), 1) })
+
+	write(3)
+	modules, err := script.Languages{js.Read}.Read(script.Directory{FS: os.DirFS(c.Scripts.Dir)})
+	program.Must(t, err)
+	check("upload", func() (admin.Modules, error) { return n.deployModules(t.Context(), modules.Archive()) },
+		admin.EarlierVersion{Version: 1, Matches: 1})
 }

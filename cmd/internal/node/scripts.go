@@ -82,6 +82,7 @@ func (n *Node) deployModules(ctx context.Context, archive []byte) (admin.Modules
 	if err := n.scripts.Deploy(ctx, archive); err != nil {
 		return admin.Modules{}, err
 	}
+	n.awaitSwitchingMatches(ctx)
 	return n.modules(ctx, false)
 }
 
