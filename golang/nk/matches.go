@@ -29,7 +29,7 @@ func (c *call) matchCreate(handler string, params map[string]any) string {
 	r := authoritative.CreateRequest{Module: handler,
 		Params: ok(c.game.MatchParams(handler, params))}
 	if c.game.Loading() {
-		c.ctx = authoritative.AtStartup(c.ctx)
+		c.ctx = c.startup.Context(c.ctx, r)
 	}
 	return match.Name(do(c, authoritative.Create, &r).ID)
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/heroiclabs/nakama-common/runtime"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/script/backend"
 	"github.com/thronggrid/throng/grid/script/job"
 	script "github.com/thronggrid/throng/grid/script/nk"
@@ -41,9 +42,10 @@ type Game interface {
 
 // Module implements runtime.NakamaModule. Call Attach before its other methods.
 type Module struct {
-	game Game
-	node *atomic.Pointer[attached]
-	step Step // may be nil
+	game    Game
+	node    *atomic.Pointer[attached]
+	step    Step // may be nil
+	startup *authoritative.Startup
 }
 
 type attached struct {
@@ -54,7 +56,10 @@ type attached struct {
 var _ runtime.NakamaModule = (*Module)(nil)
 
 // New returns the Module for a game.
-func New(game Game) *Module { return &Module{game: game, node: new(atomic.Pointer[attached])} }
+func New(game Game) *Module {
+	return &Module{game: game, node: new(atomic.Pointer[attached]),
+		startup: new(authoritative.Startup)}
+}
 
 // Step is a step to which calls can belong.
 type Step interface {
@@ -64,7 +69,7 @@ type Step interface {
 
 // InStep returns a Module whose calls belong to a step while that runs, whatever context they are
 // given.
-func (m *Module) InStep(step Step) *Module { return &Module{m.game, m.node, step} }
+func (m *Module) InStep(step Step) *Module { return &Module{m.game, m.node, step, m.startup} }
 
 // JobStep is the Step of a function that has been given a context for which job.Recorded is true.
 type JobStep struct{ Context context.Context }
@@ -94,6 +99,7 @@ type call struct {
 	*attached
 	api     backend.API // the node's, with the calling function
 	game    Game
+	startup *authoritative.Startup
 	ctx     context.Context
 	cancel  context.CancelFunc
 	release func() // nil outside a step
@@ -104,7 +110,7 @@ type call struct {
 }
 
 func (m *Module) begin(ctx context.Context) *call {
-	c := &call{attached: m.node.Load(), game: m.game}
+	c := &call{attached: m.node.Load(), game: m.game, startup: m.startup}
 	if ctx == nil {
 		ctx = context.Background()
 	}

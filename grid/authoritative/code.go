@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/fault"
 )
 
 // Origin names the code that runs a match. Its functions must be safe for concurrent use.
@@ -191,7 +190,7 @@ func (c *code) followDeploy() {
 	l.undo(point)
 	stuck := *old
 	stuck.Refused = active
-	stuck.Refusal = shorten(fault.Of(err).Message)
+	stuck.Refusal = failureText(err)
 	if tried := c.origin.Swap(&stuck); tried != old {
 		tried.release()
 	}
@@ -243,7 +242,3 @@ func (c *code) adopt() {
 		l.output.release(nil)
 	}
 }
-
-// IsFromStartup reports whether the modules have created a match while they were loading. Such a
-// match, for example a lobby, may never end by itself.
-func IsFromStartup(id grid.ID) bool { return isFromStartup(id) }

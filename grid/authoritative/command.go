@@ -42,7 +42,7 @@ func (h *Host) repeatAs(
 // mayResend reports whether a command that has failed should be sent again.
 func mayResend(kind grid.Kind, e *fault.Error) bool {
 	if e.Unknown {
-		return kind != kindStart // see storeFirst
+		return kind != kindStart // storeFirst asks who owns the record instead
 	}
 	// A refusal with a delay, as when memory is short, fails a new match or a large checkpoint.
 	// The other commands wait, because a running match depends on them.

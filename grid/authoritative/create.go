@@ -1,10 +1,11 @@
 package authoritative
 
 import (
+	"bytes"
 	"cmp"
 	"context"
-	"encoding/binary"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/thronggrid/throng/grid"
@@ -15,8 +16,8 @@ import (
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// errStartLost means that a new match was never stored, or has already ended. Its id must not be
-// used again, so the code is one that Ask does not retry.
+// errStartLost means that a new match was never stored, or has already ended. Only the caller
+// can decide whether to use the id again, so the code is one that Ask does not retry.
 var errStartLost = &fault.Error{Code: fault.Aborted, Unknown: true,
 	Message: "the match's node lost contact with the cluster while it created the match"}
 
@@ -143,6 +144,9 @@ func (l *loop) create(q newMatch) error {
 		// Any interval makes it survive a restart.
 		l.keeper.interval = cmp.Or(l.keeper.interval, time.Second)
 	}
+	if err := l.checkNotCreatedEarlier(); err != nil {
+		return err
+	}
 	l.keeper.sent = l.record.Entry
 	l.deadline.created = l.host.Clock.Micros()
 	l.keeper.last = l.deadline.created
@@ -174,26 +178,36 @@ func (l *loop) storeFirst(c *change, request grid.RequestID) error {
 		request = l.newStartRequest()
 	}
 	_, err := l.host.repeatAs(request, c.ID, kindStart, c.append(nil))
+	isAnothers := errors.Is(err, grid.ErrReused)
 	isUnknown := err != nil && fault.Of(err).Unknown
-	mayBeEarlier := err == nil && isOfStep // all attempts of a step have the same mark
-	if isUnknown || mayBeEarlier || errors.Is(err, grid.ErrReused) {
-		// A claim at the record's own epoch changes nothing, and succeeds only for its owner.
-		_, err = l.host.command(kindClaim, &change{record: l.record})
+	mayBeAnothers := err == nil && isOfStep // all attempts of a step have the same mark
+	if !isAnothers && !isUnknown && !mayBeAnothers {
+		return err
 	}
-	switch fault.CodeOf(err) {
-	case fault.FailedPrecondition: // another leader has stored or claimed the record
+	// A claim at the record's own epoch changes nothing, and succeeds only for its node.
+	stored, err := call.Reply[claimReply](l.host.command(kindClaim, &change{record: l.record}))
+	switch {
+	case fault.CodeOf(err) == fault.FailedPrecondition: // another leader has the record
 		return errElsewhere
-	case fault.NotFound:
+	case fault.CodeOf(err) == fault.NotFound:
 		return errStartLost
+	case err != nil:
+		return err
+	case isAnothers || !bytes.Equal(stored.checkpoint, c.checkpoint):
+		return errElsewhere // an earlier loop of this node has run the match, so it must resume
 	}
-	return err
+	return nil
 }
 
-// newStartRequest returns the request id that all attempts to create the match share. Its random
-// mark tells them apart, so the first one needs no further command to learn that it was the first.
+// startRequestLevel is the feature level from which every kindStart has a request id.
+const startRequestLevel = 8
+
+// newStartRequest returns the request id that all attempts to create the match share. Its mark
+// tells them apart, so the first one needs no further command to learn that it was the first.
 func (l *loop) newStartRequest() grid.RequestID {
-	var mark [4]byte
-	l.host.slots().Random(mark[:])
-	return grid.RequestID{Client: l.record.ID, Seq: 1, Low: 1,
-		Mark: binary.LittleEndian.Uint32(mark[:])}
+	if !l.host.slots().AtLevel(startRequestLevel) {
+		return grid.RequestID{}
+	}
+	attempt := fmt.Append(nil, l.record.host, " ", l.host.starts.Add(1))
+	return grid.RequestID{Client: l.record.ID, Seq: 1, Low: 1, Mark: grid.MarkOf(attempt)}
 }

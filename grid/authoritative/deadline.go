@@ -53,7 +53,7 @@ func (d *deadline) check(now int64) {
 		warn, closes = l.host.Closure()
 	}
 	lastMoment := closes - endingTime
-	isAffected := d.created < closes && !isFromStartup(l.record.ID)
+	isAffected := d.created < closes && !IsFromStartup(l.record.ID)
 	closing := isAffected && now >= min(warn, lastMoment)
 	closesNow := closing && now >= lastMoment
 	wasWarned := d.endsAt != 0

@@ -73,7 +73,12 @@ func (d dispatcher) Kick(s grid.SessionID) {
 
 func (d dispatcher) FailJoin(s grid.SessionID, text string) {
 	text = fmt.Sprintf("%.1000s", strings.ToValidUTF8(text, "?"))
-	d.changeRoster(func() { d.kick(s, session.Ending{Cause: session.JoinFailed, Result: text}) })
+	d.changeRoster(func() {
+		if m := d.l.roster.Member(s); m != nil {
+			d.l.roster.ForgetSecondVisitor(m.User)
+		}
+		d.kick(s, session.Ending{Cause: session.JoinFailed, Result: text})
+	})
 }
 
 // kick removes a session that the handler knows. If that has left, it frees the held seat.

@@ -64,8 +64,9 @@
 //	I10 A durable match sends nothing that a stored checkpoint does not imply.
 //	I11 A step writes only after the checkpoint has the step, and the history up to that write.
 //	I12 Ended runs only after the end is stored. The record remains until Ended has succeeded, or
-//	    an operator or a limit has discarded it.
-//	I13 An id names one match. An ended match never resumes, and no late request creates it again.
+//	    an operator has discarded it.
+//	I13 An ended match never resumes. The slot refuses to create it again for as long as it keeps
+//	    the first request's id, which is longer than any request is retried.
 //	I14 A seat is held in the match's running time, so downtime never counts against it.
 //	I15 A spectator has no seat, and gets only what is for everyone.
 //	I16 A match with checkpoints confirms a reserved seat only once a checkpoint has it.

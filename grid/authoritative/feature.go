@@ -98,7 +98,7 @@ var Feature = grid.Feature{
 		}
 	},
 	Internal: []grid.Op{
-		// Its request id outlasts the match (I13).
+		// Its request id refuses a second start (I13).
 		{Kind: kindStart, Name: "match.start", Write: true},
 		{Kind: kindClaim, Name: "match.claim", Write: true, Idempotent: true, Frees: true},
 		{Kind: kindUpdate, Name: "match.update", Write: true, Idempotent: true, Enters: true},

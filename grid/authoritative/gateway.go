@@ -53,7 +53,8 @@ func (g gateway) create(
 	}
 	for {
 		id := g.Matches.Place(ctx, r.Module)
-		_, err := g.Matches.Ask(ctx, id, r.Append(newMessage(askCreate, id, r.Fields())))
+		earlier, err := g.Matches.Ask(ctx, id, r.Append(newMessage(askCreate, id, r.Fields())))
+		copy(id[:], earlier) // empty, except for createdEarlier
 		needsNewID := errors.Is(err, errStartLost)
 		if !needsNewID || ctx.Err() != nil {
 			return CreateReply{id}, err

@@ -183,3 +183,31 @@ func TestARemovalWaitsForEarlierMessages(t *testing.T) {
 		})
 	}
 }
+
+// A node hangs with a queued input. The match goes on elsewhere, and returns soon after the node has woken.
+func TestInputFromBeforeAFailoverIsNotAppliedLate(t *testing.T) {
+	inWorld(t, func(w *world) {
+		id := w.create("saved")
+		ann := w.joined("ann", id)
+		w.send(ann, id, "say first")
+		time.Sleep(2 * time.Second)
+		w.lacksLease.Store(true)
+		w.send(ann, id, "say old")
+		time.Sleep(time.Second)
+
+		w.dead.Store(1)
+		w.leader.Store(2)
+		w.lacksLease.Store(false)
+		w.lead(2)
+		w.send(ann, id, "say new")
+		time.Sleep(5 * time.Second)
+
+		w.dead.Store(0)
+		w.lead(1)
+		w.send(ann, id, "say newest")
+		time.Sleep(10 * time.Second)
+		if pushed := w.pushed.take(); strings.Contains(pushed, "7 old") || !strings.Contains(pushed, "7 newest") {
+			t.Errorf("the player got %q", pushed)
+		}
+	})
+}

@@ -82,7 +82,8 @@ type Host struct {
 		*Sender
 	}
 
-	isDrained atomic.Bool // Save has been called; Close comes later
+	isDrained atomic.Bool   // Save has been called; Close comes later
+	starts    atomic.Uint64 // attempts to store a new match
 
 	// load is the estimated time, in µs per second, that this node spends running matches.
 	load                                  atomic.Int64

@@ -236,6 +236,21 @@ func (b *inbox) takeOldest(room int) (taken []carriedInput) {
 	return taken
 }
 
+// dropBefore removes the inputs that have arrived before a time, and returns their number.
+func (b *inbox) dropBefore(at int64) (dropped uint64) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	all := b.replace(inputs{})
+	for in, event := range all.all {
+		if in.arrival.at < at {
+			dropped++
+		} else {
+			b.put(in.Session, event, in.arrival) // it has had room before
+		}
+	}
+	return dropped
+}
+
 // giveBack returns the queued inputs that have come from one node.
 func (b *inbox) giveBack(node uint32, returner *batch) {
 	b.mu.Lock()

@@ -282,11 +282,14 @@ func (j *joins) join(came ...*roster.Member) {
 		l.sharing.syncViewer(m.Session)
 		l.offer.founders = nil
 		l.reseater.noteJoined(applicantOf(m))
-		l.vacancy.noteJoined()
 		j.stopWaitingFor(m.Session)
 	}
 	if len(came) > 0 {
+		wasEmpty := l.vacancy.isEmpty
 		l.deliver(callback{kind: joinCallback, players: playersOf(came)})
+		if wasEmpty {
+			l.vacancy.endWaitForFriend()
+		}
 		l.keeper.hurry()
 	}
 	// Answer askJoined now, because a failed join may have ended the match.

@@ -72,11 +72,23 @@ func (s *lease) hasLostRecord() bool {
 	return err != nil || !found || stored.epoch != s.l.record.epoch
 }
 
-// hasWaitedInVain reports whether a paused match should stop waiting for a lease or a handover.
+// wasNotAsked reports whether another node has claimed the match, and has requested no handover.
+func (s *lease) wasNotAsked(now int64) bool {
+	return s.isClaimed() && now-s.claimed > unreachableMax.Microseconds()
+}
+
+// dropOvertakenInputs follows a failover. The match has gone on elsewhere, so returning the old
+// inputs would apply them after newer ones. The latest are kept, because this node may have noticed
+// the claim only when it became the leader again, and those are for the match's next loop.
+func (s *lease) dropOvertakenInputs() {
+	const latest = time.Second
+	s.l.host.dropped.Add(s.l.inbox.dropBefore(s.claimed - latest.Microseconds()))
+}
+
+// hasWaitedInVain reports whether a paused match should stop waiting for a lease.
 func (s *lease) hasWaitedInVain(now int64) bool {
-	wasNotAsked := s.isClaimed() && now-s.claimed > unreachableMax.Microseconds()
 	isPausedTooLong := now-s.lastHeld > pausedMax.Microseconds()
-	return wasNotAsked || isPausedTooLong || s.l.host.ctx.Err() != nil
+	return isPausedTooLong || s.l.host.ctx.Err() != nil
 }
 
 // leads is safe for concurrent use.

@@ -171,6 +171,9 @@ func (l *loop) work() time.Duration {
 		l.stop(now)
 	case leased:
 		now = l.workAsOwner(now)
+	case l.lease.wasNotAsked(now):
+		l.lease.dropOvertakenInputs()
+		l.endErr = l.lease.giveUp()
 	case l.lease.hasWaitedInVain(now):
 		l.endErr = l.lease.giveUp()
 	default:

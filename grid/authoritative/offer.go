@@ -185,10 +185,11 @@ func (o *offer) isClosedToPlay() bool {
 const desertedAfter = 5 * time.Second
 
 // isDeserted reports whether all players of a public match have been away for a while. They have
-// probably quit.
+// probably quit, which does not matter to a match that stays open without players.
 func (o *offer) isDeserted() bool {
 	r := o.l.roster
-	if r.Away() < r.Players() || o.hasCode() {
+	staysOpen := o.l.rules.EmptyTime > 0
+	if r.Away() < r.Players() || o.hasCode() || staysOpen {
 		return false
 	}
 	if r.Players() == 0 {

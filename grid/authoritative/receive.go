@@ -3,6 +3,7 @@ package authoritative
 import (
 	"bytes"
 	"cmp"
+	"errors"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
@@ -207,6 +208,10 @@ func (h *Host) create(id grid.ID, q newMatch, done answer) (started bool, _ erro
 		host: h.Cluster.Self(), lobby: q.lobby}
 	return h.start(r, func(l *loop) error {
 		err := l.create(q)
+		if earlier, exists := errors.AsType[createdEarlier](err); exists {
+			done(earlier.id[:], nil)
+			return errNotOwner
+		}
 		done(nil, err)
 		if err != nil {
 			l.rescan = true    // to take over a record that another attempt has stored meanwhile

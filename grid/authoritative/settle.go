@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"sync/atomic"
 	"time"
 
@@ -34,13 +33,9 @@ var endReasons = map[session.Cause]string{
 	session.Terminated: "terminated",
 }
 
-const (
-	// closeAfter is how long the players' dismissal waits for Ended. That is usually enough for a
-	// game to find the prize in the wallet when the match closes.
-	closeAfter = time.Second
-	// failureBytes cuts off the error that is stored with an unsettled match.
-	failureBytes = 1000
-)
+// closeAfter is how long the players' dismissal waits for Ended. That is usually enough for a game
+// to find the prize in the wallet when the match closes.
+const closeAfter = time.Second
 
 // settler ends a match, and runs its Ended.
 type settler struct {
@@ -50,8 +45,8 @@ type settler struct {
 	unsettled    atomic.Pointer[Unsettled] // nil unless it waits for an operator
 }
 
-// shorten cuts off an error's text that is kept with a match.
-func shorten(text string) string { return fmt.Sprintf("%.*s", failureBytes, text) }
+// failureText returns an error's message without its code, short enough to keep with a match.
+func failureText(err error) string { return job.FailureText(errors.New(fault.Of(err).Message)) }
 
 // storeEnding stores the last state of a match, and sends the held output. It reports
 // whether this node still owns the match.
@@ -167,7 +162,7 @@ func (x *settler) tryEnded(s *step) error {
 		return err
 	}
 	s.attempts++
-	s.failure = shorten(fault.Of(err).Message)
+	s.failure = failureText(err)
 	l.host.endedFailures.Add(1)
 	l.log().Warn("a match's ended has failed", "attempt", s.attempts, "error", err)
 	l.code.closeHandler()
@@ -220,9 +215,10 @@ func (x *settler) finishLastStep(s *step) error {
 	if _, err := l.steps.handlerState(); err != nil {
 		return err
 	}
-	attempts := s.attempts
-	*s = *x.newEndedStep()
-	s.attempts = attempts
+	ended := x.newEndedStep()
+	ended.attempts = s.attempts
+	ended.failure = s.failure
+	*s = *ended
 	// Every run of Ended must get this state, time and seed, also on another node.
 	l.steps.current = s
 	return l.keeper.storeNow(l.steps.encodeWithHistory())

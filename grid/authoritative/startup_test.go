@@ -16,8 +16,9 @@ func TestClosureSparesMatchFromStartup(t *testing.T) {
 			h.Closure = func() (int64, int64) { return starts.Load(), starts.Load() }
 			h.EmptyTime = time.Minute
 		}
-		lobby, err := call.Do(authoritative.AtStartup(w.Context()), w.calls, backend, authoritative.Create,
-			&authoritative.CreateRequest{Module: "counter"})
+		r := authoritative.CreateRequest{Module: "counter"}
+		ctx := new(authoritative.Startup).Context(w.Context(), r)
+		lobby, err := call.Do(ctx, w.calls, backend, authoritative.Create, &r)
 		if err != nil {
 			w.Fatal(err)
 		}

@@ -45,7 +45,7 @@ type step struct {
 	attempts int    // how often Ended has failed
 	failure  string // and its latest error
 
-	// isPlain means that its clock runs. Otherwise that stands still.
+	// isPlain is set for a plain match's callback, whose clock runs. Other steps see a fixed time.
 	isPlain  bool      `codec:"omitempty"`
 	readings []reading `codec:"omitempty"`
 	sent     int       `codec:"omitempty"` // how many messages an interrupted run has sent
@@ -67,7 +67,7 @@ type steps struct {
 
 	current       *step // the running step, or the one with which the match has resumed
 	isRepeating   bool  // a step may have written, and must finish before any other callback
-	restoresAgain bool  // once it has
+	restoresAgain bool  // the game's restore must run again after that step
 	interrupter   interrupter
 
 	// mu is needed while a callback runs, because a Go module's goroutine may store the step. It

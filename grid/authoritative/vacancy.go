@@ -56,6 +56,9 @@ func (v *vacancy) wait() time.Duration {
 		if len(l.roster.Visitors()) == 0 {
 			wait = max(wait, firstPlayerWait)
 		}
+		if l.rules.EmptyTime > 0 && v.awaitsFriend() {
+			wait = max(wait, friendWait)
+		}
 	case l.host.EmptyTime > 0 && l.rules.Defined:
 		wait = min(wait, l.host.EmptyTime)
 	case l.host.EmptyTime > 0:
@@ -99,9 +102,10 @@ func (v *vacancy) usualHold() int64 {
 	return (v.l.host.SessionGrace + roster.ReturnWait).Microseconds()
 }
 
-// noteJoined must follow each join. The friend need not wait for longer than for any away player.
-func (v *vacancy) noteJoined() {
-	if v.isEmpty {
+// endWaitForFriend follows a join to an empty match. If the friend has got in, the first player's
+// seat is held no longer than any other.
+func (v *vacancy) endWaitForFriend() {
+	if !v.awaitsFriend() {
 		v.l.roster.ShortenHolds(v.l.clock.running + v.usualHold())
 	}
 }
@@ -137,7 +141,7 @@ func (v *vacancy) check() {
 
 // awaitsReopening reports whether the game is closed, and its startup code has made the match.
 func (v *vacancy) awaitsReopening() bool {
-	return isFromStartup(v.l.record.ID) && v.l.host.isGameClosed()
+	return IsFromStartup(v.l.record.ID) && v.l.host.isGameClosed()
 }
 
 // awaitsPlayer reports whether a match whose time is up must stay for somebody.

@@ -95,6 +95,9 @@ func InvalidOrOver(over bool, format string, args ...any) *Error {
 	return New(InvalidArgument, format, args...)
 }
 
+// IsTransient reports whether a call that is safe to repeat may succeed later.
+func (e *Error) IsTransient() bool { return e.Retry > 0 || e.Unknown || e.Code == Unavailable }
+
 // Number returns OwnCode if it is set, and otherwise Code.
 func (e *Error) Number() int32 {
 	if e.OwnCode != 0 {

@@ -7,6 +7,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/script/hook"
 	"github.com/thronggrid/throng/grid/script/nk"
@@ -80,13 +81,5 @@ func (r *Runtime) after(k nk.Key) func(context.Context, *grid.Caller, any, any) 
 // after hook has its own time limit, and must not fail because its request was slow.
 func withoutDeadline(parent context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(parent))
-	stop := context.AfterFunc(parent, func() {
-		if parent.Err() == context.Canceled {
-			cancel()
-		}
-	})
-	return ctx, func() {
-		stop()
-		cancel()
-	}
+	return ctx, clock.CancelWith(parent, cancel)
 }

@@ -55,9 +55,10 @@ func TestWritesAreAsDeclared(t *testing.T) {
 func TestCallbacksHaveASource(t *testing.T) {
 	w := scripttest.NewAudited(t, script.Languages{js.Read}, map[string]string{"index.js": `
 		const user = "4c2ae592-b2a7-445e-98ec-697694478b1c";
+		const store = (nk, key) => nk.storageWrite([{collection: "c", key, userId: user, value: {}}]);
 		function write(nk, name) {
 			nk.walletUpdate(user, {coins: 1});
-			nk.storageWrite([{collection: "c", key: name, userId: user, value: {}}]);
+			store(nk, name);
 			nk.giftSend(name, {coins: 1}, name, "{}", 1, 1, null, true);
 		}
 		const keep = (ctx, logger, nk, dispatcher, tick, state) => ({state});
@@ -67,7 +68,7 @@ func TestCallbacksHaveASource(t *testing.T) {
 				matchLoop: keep, matchTerminate: keep, matchSignal: keep,
 				matchInit(ctx, logger, nk) { write(nk, "match"); return {state: {}, tickRate: 1, label: ""}; }});
 			initializer.registerTurnBased("duel", {move() {}, view: () => ({}),
-				init(ctx, logger, nk, match) { write(nk, "turn"); return {state: {}, next: match.players}; }});
+				init(ctx, logger, nk, match) { store(nk, "turn"); return {state: {}, next: match.players}; }});
 			initializer.registerCron("prizes", "0 0 * * *", (ctx, logger, nk) => write(nk, "job"));
 			initializer.registerRpc("play", (ctx, logger, nk) => {
 				nk.matchCreate("race");
@@ -79,9 +80,12 @@ func TestCallbacksHaveASource(t *testing.T) {
 	if err := w.Runtime.RunJob(t.Context(), job.Job{Handler: job.Scheduled, Subject: "prizes"}); err != nil {
 		t.Fatal(err)
 	}
-	for _, source := range []string{grid.StartupFunction, "play", "match:race", "turn_init:duel", "cron:prizes"} {
+	for _, source := range []string{grid.StartupFunction, "play", "match:race", "cron:prizes"} {
 		if found := w.Audit.Found(source); found != nk.Wallets|nk.Objects|nk.Gifts {
 			t.Errorf("a search for %s finds only the writes %b", source, found)
 		}
+	}
+	if found := w.Audit.Found("turn_init:duel"); found != nk.Objects { // its rules cannot pay
+		t.Errorf("a search for the turn-based game finds the writes %b", found)
 	}
 }

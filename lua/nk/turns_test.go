@@ -17,7 +17,7 @@ func TestTurnRules(t *testing.T) {
 	for move, want in pairs({refuse = "not so", nothing = "returned no state", fn = "cannot be kept",
 		stranger = "not in the match", number = "invalid user id", long = "up to 31536000 seconds",
 		large = "more than 131072 bytes", nested = "cannot change matches", pay = "cannot pay",
-		batch = "cannot pay"}) do
+		batch = "cannot pay", gift = "cannot pay"}) do
 		local ok, err = pcall(nk.turn_match_play, id, a, 1, move)
 		assert(not ok and err[1]:find(want, 1, true), move .. ": " .. tostring(ok or err[1]))
 		assert(move ~= "refuse" or err[2] == 3)
@@ -47,6 +47,7 @@ func TestTurnRules(t *testing.T) {
 		nested = function(m, user) nk.turn_match_leave(m.match_id, user) end,
 		pay = function(_, user) nk.wallet_update(user, {coins = 1}) end,
 		batch = function(_, user) nk.multi_update({}, {}, {}, {{user_id = user, changeset = {coins = 1}}}) end,
+		gift = function(_, user) nk.gift_send("fine", {coins = 1}, "Fine", nil, nil, nil, {user}) end,
 		draw = function(m, user) m.state[user] = m.state[user] + 1 return m.state, m.next end,
 	}
 	assert(not pcall(nk.register_turn_based, {init = print, move = print}, "no view"))

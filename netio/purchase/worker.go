@@ -22,14 +22,16 @@ const (
 // Run retries the backlog's acknowledgements and tasks, including those that other nodes have left
 // behind. It returns when ctx ends, and does not interrupt the work that it has started.
 func (s *Stores) Run(ctx context.Context) {
+	const ticksPerMinute = 60
 	for i, tick := 0, time.Tick(time.Second); ctx.Err() == nil; i++ {
-		if i%600 == 0 {
+		if i%(10*ticksPerMinute) == 0 {
 			s.resumeAcknowledging(ctx)
 		}
+		isFullMinute := i%ticksPerMinute == 0
 		// Tasks may remain from a store whose endpoint was removed.
-		isDue := s.hasEndpoints() || i%60 == 0
+		isDue := s.hasEndpoints() || isFullMinute
 		if s.backlog.Queues() && isDue {
-			if err := s.poll(ctx); err != nil && ctx.Err() == nil && i%60 == 0 {
+			if err := s.poll(ctx); err != nil && ctx.Err() == nil && isFullMinute {
 				s.log.Warn("failed to read the stores' waiting notifications", "error", err)
 			}
 		}

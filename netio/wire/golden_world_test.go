@@ -111,6 +111,8 @@ func (c calls) Command(_ context.Context, at grid.Slot, kind grid.Kind, body []b
 
 func (calls) Seen(grid.ID) {}
 
+func (calls) AtLevel(uint64) bool { return true }
+
 func (calls) Compute(_ context.Context, run func()) bool {
 	run()
 	return true

@@ -98,6 +98,14 @@ var arenaScenarios = map[string]func(*casino){
 		cy.leave()
 		cy.staysOpenFor(100 * time.Second)
 	},
+	"an arena takes newcomers while its only player is away": func(c *casino) {
+		bo, cy := c.visitor("bo"), c.visitor("cy")
+		bo.play(solo)
+		bo.disconnect(sessionGrace)
+		c.pass(20 * time.Second)
+		cy.play(solo)
+		c.equal(cy.match, bo.match)
+	},
 	"a code waits for its second player": func(c *casino) {
 		bo, cy := c.visitor("bo"), c.visitor("cy")
 		code := bo.play(playing{Module: "duel", NewCode: true})

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -311,5 +312,53 @@ func TestRestoreWaitsForTheCallbackThatAnOutageInterrupted(t *testing.T) {
 		c.equal(c.take(named.OpCall), `[["tab",1,null]]`)
 		c.wantWallet(amounts{"coins": 100})
 		c.wantSettled()
+	})
+}
+
+func TestCodeStillWaitsAfterAFailedJoin(t *testing.T) {
+	const game = `state: () => ({}), leave: (match) => match.end(),
+		join(match, player) { if (player.name === "poor") throw new Error("no coins"); }`
+	for _, emptyTime := range []string{"", "emptySeconds: 5,"} {
+		for _, away := range []time.Duration{0, 2 * time.Minute} {
+			inGame(t, emptyTime+game, func(c *casino) {
+				bo, poor := c.visitor("bo"), c.visitor("poor")
+				room := playing{Module: "casino", Code: "X"}
+				bo.play(room)
+				bo.disconnect(0)
+				c.pass(away)
+				_, _ = poor.try(room)
+				c.pass(time.Second)
+				c.pass(5 * time.Minute)
+				c.equal(bo.isMatchOpen(), true)
+			})
+		}
+	}
+}
+
+func TestEachLoadFindsItsEndlessMatches(t *testing.T) {
+	load := func(c *casino) (all []grid.ID) {
+		var startup authoritative.Startup
+		for _, params := range []string{`{"map":"ice"}`, `{"map":"ice"}`, `{"map":"cave"}`} {
+			r := authoritative.CreateRequest{Module: "casino", Params: params}
+			created, err := call.Do(startup.Context(c.Context(), r), c.node.Client, backend, authoritative.Create, &r)
+			c.must(err)
+			c.equal(slices.Contains(all, created.ID), false)
+			all = append(all, created.ID)
+			c.wait(time.Second)
+		}
+		return all
+	}
+	inGame(t, `state: () => ({}), emptySeconds: Infinity`, func(c *casino) {
+		first := load(c)
+		c.crash()
+		c.equal(slices.Equal(load(c), first), true)
+
+		c.must(c.node.host.Stop(c.Context(), first[0]))
+		again := load(c)
+		c.equal(again[0] == first[0], false)
+		c.equal(slices.Equal(again[1:], first[1:]), true)
+	})
+	inGame(t, `state: () => ({}), emptySeconds: 1000`, func(c *casino) {
+		c.equal(load(c)[0] == load(c)[0], false)
 	})
 }

@@ -11,8 +11,10 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/named"
+	"github.com/thronggrid/throng/grid/script/job"
 )
 
 // inBothKinds is like inGame, for a durable and for a plain match.
@@ -278,5 +280,68 @@ func TestUnsavableMatchThatHasPaidIsUnsettled(t *testing.T) {
 		c.runTasks()
 		c.wantWallet(amounts{"coins": 100})
 		c.equal(len(c.unsettled()), 1)
+	})
+}
+
+func TestAsyncCallbacksOutlastAnOutage(t *testing.T) {
+	const game = `state: () => ({}), emptySeconds: 1000,
+		messages: { wait: (match, player) => match.after(1, "prize", player.id) },
+		timers: {
+			async prize(match, id) { await 0; match.nk.walletUpdate(id, { prizes: 1 }); match.kick(id); },
+		},
+		async leave({ nk }, player) { nk.walletUpdate(player.id, { refunds: 1 }); }`
+	inBothKinds(t, game, func(c *casino) {
+		c.sit()
+		c.call(1, "wait", "null")
+		c.databaseIsDown.Store(true)
+		c.wait(time.Minute)
+		c.databaseIsDown.Store(false)
+		c.wait(time.Minute)
+		c.noticeStreams()
+		c.wait(time.Second)
+		c.wantWallet(amounts{"coins": 100, "prizes": 1, "refunds": 1})
+	})
+}
+
+func TestAsyncTimerThatThrowsEndsTheMatch(t *testing.T) {
+	const game = `state: () => ({}),
+		messages: { wait: (match) => match.after(0, "bomb") },
+		timers: { async bomb() { throw new Error("boom"); } }`
+	inBothKinds(t, game, func(c *casino) {
+		c.sit()
+		c.send(named.OpCode, `["wait",null]`)
+		c.wait(5 * time.Second)
+		c.equal(c.isRunning(), false)
+	})
+}
+
+// Reserving the name and freeing it again are not writes that the callback has to keep.
+func TestRefusedRenameHasNotWritten(t *testing.T) {
+	const game = `state: () => ({ titles: 0 }),
+		messages: {
+			buy({ nk, state }, player) {
+				state.titles++;
+				const userId = player.id;
+				nk.multiUpdate([{ userId, username: "queen" }], [], [], [{ userId, changeset: { gems: -1 } }]);
+			},
+			later: (match, player) => match.task("buy", player.id),
+			titles: ({ state }) => state.titles,
+		},
+		tasks: {
+			buy: (nk, userId) =>
+				nk.multiUpdate([{ userId, username: "queen" }], [], [], [{ userId, changeset: { gems: -1 } }]),
+		}`
+	inGame(t, game, func(c *casino) {
+		c.sit()
+		c.call(1, "buy", "null")
+		c.equal(c.call(2, "titles", "null"), "0")
+
+		c.call(3, "later", "null")
+		runner := job.Runner{Calls: c.shards.Client(), Clock: clock.Real()}
+		_, _ = runner.RunNext(c.Context(), 0, c.runtime.RunJob) // it fails, for lack of gems
+		c.give(amounts{"gems": 1})
+		c.shards.SetTime(c.shards.Clock().Micros() + time.Minute.Microseconds())
+		c.equal(c.runTasks(), 1)
+		c.wantWallet(amounts{"coins": 100})
 	})
 }

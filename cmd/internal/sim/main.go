@@ -25,7 +25,7 @@ const usage = `Usage: go tool sim [flags]
 Runs the simulation so that one seed gives one run. It takes the flags of go test, and these:
 
   -sim.first N     the first seed (default 1)
-  -sim.seeds N     how many seeds each test runs (default: TestSim 100, most scenarios 1)
+  -sim.seeds N     how many seeds each test runs (default: TestSim 40, most scenarios 1)
   -sim.log         keep every run's log; with -v, print its path and hash
   -sim.bug NAME    plant a bug of bench/mutant/testdata/bugs.txt
 

@@ -55,6 +55,13 @@ func (r *Roster) noteVisitor(user grid.ID) {
 	}
 }
 
+// ForgetSecondVisitor removes a user whose join has failed, if Visitors has the user second.
+func (r *Roster) ForgetSecondVisitor(user grid.ID) {
+	if len(r.visitors) == 2 && r.visitors[1] == user {
+		r.visitors = r.visitors[:1]
+	}
+}
+
 // Visitors returns the first two users who have joined, even if they have left since.
 func (r *Roster) Visitors() []grid.ID { return r.visitors }
 

@@ -15,3 +15,17 @@ func WithTimeout(ctx context.Context, c Clock, d time.Duration) (context.Context
 		cancel(nil)
 	}
 }
+
+// CancelWith calls cancel when the parent is cancelled, but not when its deadline passes. The
+// result replaces cancel.
+func CancelWith(parent context.Context, cancel context.CancelFunc) context.CancelFunc {
+	stop := context.AfterFunc(parent, func() {
+		if parent.Err() == context.Canceled {
+			cancel()
+		}
+	})
+	return func() {
+		stop()
+		cancel()
+	}
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/gift"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/script/job"
 	"github.com/thronggrid/throng/grid/touch"
@@ -37,6 +38,12 @@ func Do[Q grid.Request, R any](
 func DoAs[Q grid.Request, R any](
 	ctx context.Context, c Client, by grid.Caller, op grid.Operation[Q, R], q Q,
 ) (R, error) {
+	if op.Kind == gift.KindSend {
+		if err := checkPayment(ctx); err != nil {
+			var none R
+			return none, err
+		}
+	}
 	by.Script, by.Source = c.Script, c.Source
 	r, err := call.Do(ctx, c.Calls, by, op, q)
 	if op.Write && c.Touches != nil && mayHaveWritten(err) {

@@ -50,7 +50,8 @@ func (a *API) withNames(ctx context.Context, changes []AccountChange, commit fun
 		}
 		if err := a.finishRename(ctx, &changes[i]); err != nil {
 			return &fault.Error{Code: fault.Aborted, Unknown: true,
-				Message: "all is done but names: " + fault.Of(err).Message}
+				Message: "the transaction was applied, but the names may not have changed: " +
+					fault.Of(err).Message}
 		}
 	}
 	return nil
@@ -75,7 +76,7 @@ func (a *API) reserveNames(
 		if !c.changesUsername() || x.Username == *c.Username {
 			continue
 		}
-		r, err := a.Accounts().ReserveName(ctx, c.User, *c.Username)
+		r, err := a.Accounts().ReserveName(job.AsRead(ctx), c.User, *c.Username)
 		if err != nil {
 			return reserved, err
 		}
@@ -91,7 +92,7 @@ func (a *API) cancelNames(ctx context.Context, reserved []account.Reservation) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cancelTime)
 	defer cancel()
 	for _, r := range reserved {
-		_ = a.Accounts().Cancel(ctx, r)
+		_ = a.Accounts().Cancel(job.AsRead(ctx), r)
 	}
 }
 
@@ -104,7 +105,7 @@ func (a *API) finishRename(ctx context.Context, c *AccountChange) error {
 	defer cancel()
 	for {
 		err := IgnoreMissing(a.rename(ctx, c))
-		if err == nil || !mayPass(err) {
+		if err == nil || !fault.Of(err).IsTransient() {
 			return err
 		}
 		a.vm.Wait(func() { _ = clock.Sleep(ctx, a.node.Clock, renamePause) })
@@ -112,12 +113,6 @@ func (a *API) finishRename(ctx context.Context, c *AccountChange) error {
 			return err
 		}
 	}
-}
-
-// mayPass reports whether a call that is safe to repeat may succeed later.
-func mayPass(err error) bool {
-	e := fault.Of(err)
-	return e.Retry > 0 || e.Unknown || e.Code == fault.Unavailable
 }
 
 func (a *API) rename(ctx context.Context, c *AccountChange) (err error) {

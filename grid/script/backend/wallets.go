@@ -37,8 +37,8 @@ func (c Client) asksWhole(ctx context.Context, changes []wallet.Change) bool {
 
 type paymentRefusalKey struct{}
 
-// WithoutPayments returns the context for code that can run twice. Changing a wallet fails there
-// with the given error.
+// WithoutPayments returns the context for code that can run twice. Changing a wallet or sending a
+// gift fails there with the given error.
 func WithoutPayments(ctx context.Context, why error) context.Context {
 	return context.WithValue(ctx, paymentRefusalKey{}, why)
 }

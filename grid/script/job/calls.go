@@ -20,6 +20,15 @@ func WithoutHistory(ctx context.Context) context.Context {
 	return context.WithValue(grid.WithStepRequest(ctx, grid.RequestID{}), historyKey{}, nil)
 }
 
+type asReadKey struct{}
+
+// AsRead returns a context whose commands are recorded as reads. It is for reservations, which
+// expire by themselves. A step that has only reserved has not written, and its retry reserves
+// again.
+func AsRead(ctx context.Context) context.Context {
+	return context.WithValue(ctx, asReadKey{}, true)
+}
+
 type withHistory struct{ grid.Calls }
 
 type historyKey struct{}
@@ -78,7 +87,7 @@ func (c withHistory) Query(
 	if j == nil {
 		return c.Calls.Query(ctx, slot, kind, body)
 	}
-	return j.read(ctx, keyOf(kind, binary.BigEndian.AppendUint32(nil, uint32(slot)), body),
+	return j.read(ctx, keyInSlot(slot, kind, body),
 		func(ctx context.Context) ([]byte, error) { return j.Calls.Query(ctx, slot, kind, body) })
 }
 
@@ -86,10 +95,15 @@ func (c withHistory) Query(
 func (c withHistory) Command(
 	ctx context.Context, slot grid.Slot, kind grid.Kind, body []byte,
 ) ([]byte, error) {
-	if j := historyOf(ctx); j != nil {
+	j := historyOf(ctx)
+	if j == nil {
+		return c.Calls.Command(ctx, slot, kind, body)
+	}
+	if ctx.Value(asReadKey{}) == nil {
 		return j.decided(j.write(ctx, commandWrite(slot, kind, body)))
 	}
-	return c.Calls.Command(ctx, slot, kind, body)
+	return j.read(ctx, keyInSlot(slot, kind, body),
+		func(ctx context.Context) ([]byte, error) { return j.Calls.Command(ctx, slot, kind, body) })
 }
 
 // Repeat implements grid.Calls. An idempotent command is recorded too, because its reply can
@@ -134,6 +148,10 @@ func (d drawing) Random(b []byte) {
 // keyOf returns the hash that identifies a request in a job's history of recorded calls.
 func keyOf(kind grid.Kind, whose, body []byte) uint64 {
 	return xxhash.Sum64(slices.Concat(whose, body)) + uint64(kind)
+}
+
+func keyInSlot(slot grid.Slot, kind grid.Kind, body []byte) uint64 {
+	return keyOf(kind, binary.BigEndian.AppendUint32(nil, uint32(slot)), body)
 }
 
 // read returns the recorded reply if an earlier run of the job made the same read. Otherwise it

@@ -31,8 +31,9 @@
 //	I2  A write is sent only after it and all preceding reads are in the history.
 //	I3  A schedule gets no new job until its latest one has succeeded or is unsettled. Due times
 //	    that pass meanwhile are skipped.
-//	I4  A job leaves the queue only if it succeeds or an operator discards it. The exception is
-//	    TurnDue, which its match adds again.
+//	I4  A job leaves the queue only if it succeeds or an operator discards it. The exceptions are
+//	    TurnDue, which its match adds again, and a schedule or callback that a deploy has removed
+//	    before the job has written or failed.
 //
 // # Ownership and failure
 //

@@ -137,9 +137,9 @@ func (s Schedule) after(stamp int64) int64 {
 
 func (s *Jobs) enqueue(t *grid.Turn, j Job) error {
 	hasSteps := t.FeatureLevel >= stepLevel
-	isKeptTurn := hasSteps && j.Handler == TurnDue
+	isDueTurn := hasSteps && j.Handler == TurnDue
 	// A MatchTask is sent only after the upgrade is finalised, but this shard's level may lag.
-	if j.Handler == MatchTask || isKeptTurn {
+	if j.Handler == MatchTask || isDueTurn {
 		// If a deploy has removed their code, these jobs fail and tell an operator so.
 		s.add(j, t.FeatureLevel)
 		return nil

@@ -163,7 +163,7 @@ func (j *history) tryOnce(
 }
 
 // saveAnswer stores the reply to the latest write before a long wait, because the write's request
-// ID is remembered only for a limited time.
+// ID expires below grid.StepIDsLevel.
 func (j *history) saveAnswer(ctx context.Context) {
 	j.mu.Lock()
 	defer j.mu.Unlock()

@@ -59,7 +59,7 @@ func (r *retrier) retry(
 	}
 }
 
-// isTransient reports whether an error is transient, so that a retry may succeed.
+// isTransient reports whether a step should repeat a call that has failed.
 func isTransient(err error) bool {
 	e := fault.Of(err)
 	if e.Code == fault.Internal || ReplyDropped(err) || errors.Is(err, grid.ErrForgotten) {
@@ -68,7 +68,7 @@ func isTransient(err error) bool {
 	if errors.Is(err, ErrUnanswered) || errors.As(err, new(givenUp)) {
 		return false
 	}
-	return e.Retry > 0 || e.Unknown || e.Code == fault.Unavailable
+	return e.IsTransient()
 }
 
 // ReplyDropped reports whether err means that a job's write succeeded but its reply is lost. The

@@ -15,6 +15,12 @@ const OPTIONS = [
 let definition, match, dispatcher, tickRate;
 let ticks = 0;
 let rules; // the functions of grid/script/nk/defined_match.go
+const awaited = []; // the promises of the async callbacks that have run since the server's latest call
+
+// The rejection of an async callback must count as its error, or a payment that has failed is lost.
+function awaitLater(result) {
+  if (result instanceof Promise) awaited.push(result);
+}
 
 const has = (table, name) => table !== undefined && Object.prototype.hasOwnProperty.call(table, name);
 
@@ -123,10 +129,10 @@ const game = {
   leave(id) {
     const player = match.players.get(id);
     match.players.delete(id);
-    definition.leave?.(match, player);
+    awaitLater(definition.leave?.(match, player));
   },
-  away: (id) => void definition.away?.(match, match.players.get(id)),
-  back: (id) => void definition.back?.(match, match.players.get(id)),
+  away: (id) => awaitLater(definition.away?.(match, match.players.get(id))),
+  back: (id) => awaitLater(definition.back?.(match, match.players.get(id))),
   message(id, name, data, call) {
     const answer = (result) => void (typeof call === "number" && rules.answer(call, name, result ?? null));
     try {
@@ -146,10 +152,10 @@ const game = {
   timer(name, id) {
     const data = match._.timerData.get(id);
     match._.timerData.delete(id);
-    if (has(definition.timers, name)) definition.timers[name](match, data);
+    if (has(definition.timers, name)) awaitLater(definition.timers[name](match, data));
     else console.warn("the timer %s is due, but this version of the match does not have it", name);
   },
-  tick: () => void definition.tick?.(match, 1 / tickRate),
+  tick: () => awaitLater(definition.tick?.(match, 1 / tickRate)),
   // The match stays the same object, because a message that waits for a promise may hold it.
   backTo: (earlier) => void Object.assign(match, earlier),
   save({ seats, timers, ...flags }) {
@@ -157,6 +163,8 @@ const game = {
     match._.timers = timers.map(({ at, name, id }) => ({ at, name, data: match._.timerData.get(id) }));
   },
 };
+
+const withState = (results) => ({ ...results, state: rules.over() ? null : match });
 
 // Hands a new or restored match to the rules.
 function open() {
@@ -229,7 +237,8 @@ export function defineMatch(given) {
   const callback = (step) => (ctx, logger, nk, itsDispatcher, tick, state, first, second) => {
     attach(ctx, itsDispatcher, state);
     const results = step(first, second);
-    return { ...results, state: rules.over() ? null : match };
+    if (awaited.length === 0) return withState(results);
+    return Promise.all(awaited.splice(0)).then(() => withState(results));
   };
   const handler = {
     throngDefined: given,
@@ -244,7 +253,7 @@ export function defineMatch(given) {
     matchInit(ctx, logger, nk, params) {
       return { state: new ThrongMatch(ctx.matchId, nk, given.state(params, nk)), tickRate: rate, label: "" };
     },
-    matchRestore: callback(() => void given.restore?.(match)),
+    matchRestore: callback(() => awaitLater(given.restore?.(match))),
     matchJoinAttempt: callback((presence, options) => {
       match._.applicant = { id: presence.userId, options };
       return rules.attempt(presence);

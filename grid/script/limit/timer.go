@@ -171,17 +171,8 @@ func (t *Timer) newContext() (context.Context, context.CancelFunc) {
 		return context.WithTimeout(t.waits, left)
 	}
 	// The call may outlast its request's original deadline, but must still notice a cancellation.
-	parent := t.parent
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(t.waits), min(left, t.requestLeft()))
-	stop := context.AfterFunc(parent, func() {
-		if parent.Err() == context.Canceled {
-			cancel()
-		}
-	})
-	return ctx, func() {
-		stop()
-		cancel()
-	}
+	return ctx, clock.CancelWith(t.parent, cancel)
 }
 
 // patience returns how much longer the call may wait behind the calls of its function.

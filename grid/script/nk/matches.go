@@ -25,7 +25,7 @@ func matchCreate(c Call) {
 	}
 	ctx := c.CallContext()
 	if !c.Loaded {
-		ctx = authoritative.AtStartup(ctx)
+		ctx = c.startup.Context(ctx, r)
 	}
 	created, err := backend.Do(ctx, c.api.Client, authoritative.Create, &r)
 	c.check("error creating match", err)

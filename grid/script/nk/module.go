@@ -27,6 +27,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/index"
@@ -96,6 +97,7 @@ type Module struct {
 
 	recipients backend.Recipients
 	api        backend.API
+	startup    authoritative.Startup
 	match      *runningMatch // nil unless the VM runs an authoritative match
 }
 

@@ -115,7 +115,7 @@ declare module "throng" {
     matchBy?: readonly string[];
     /** How many sessions may watch. They get the result of share, and the messages for everyone. The default is 0. */
     maxSpectators?: number;
-    /** How long the match stays open without players. The default is 0, or 600 until a match with a code has had two players. */
+    /** How long the match stays open without players. The default is 0. Unless it is set to 0, a code waits 600 seconds for its second player. */
     emptySeconds?: number;
     /** Lets a running match continue under each new version, through restore. If that throws, it keeps its code. */
     onDeploy?: "restore";

@@ -303,7 +303,8 @@ func (r *restorer) data() error {
 	for _, o := range b.Deletes {
 		r.changed("delete the object %q in %q", o.Key, o.Collection)
 	}
-	if b.Reopened, err = r.laterPurchases(); err != nil {
+	b.Reopened, err = r.laterPurchases()
+	if err != nil {
 		return err
 	}
 	return r.do(func() error { return errorOf(server.Commit(r, b)) })

@@ -32,6 +32,11 @@ func (k *Conn) owesHook(id uint32) bool {
 		hook, owed := t.AfterHook()
 		return owed && hook.ID == id
 	}
+	return k.owesBinaryHook()
+}
+
+// owesBinaryHook is owesHook for the binary protocol, which runs one hooked request at a time.
+func (k *Conn) owesBinaryHook() bool {
 	return k.rare != nil && k.rare.hooked != nil && k.rare.hooked.owed
 }
 
@@ -41,7 +46,7 @@ func (l *Loop) keepHook(k *Conn) {
 		l.keepNamedHook(k, t)
 		return
 	}
-	if !k.owesHook(0) {
+	if !k.owesBinaryHook() {
 		return
 	}
 	h := k.rare.hooked

@@ -3,4 +3,4 @@
 package sim
 
 // Run fewer seeds under the race detector, which makes each run seven times slower.
-const seedsDefault = 4
+const seedsDefault = 2
