@@ -359,6 +359,7 @@ func TestEachLoadFindsItsEndlessMatches(t *testing.T) {
 		c.equal(slices.Equal(again[1:], first[1:]), true)
 	})
 	inGame(t, `state: () => ({}), emptySeconds: 1000`, func(c *casino) {
-		c.equal(load(c)[0] == load(c)[0], false)
+		first := load(c)
+		c.equal(slices.Contains(load(c), first[0]), false)
 	})
 }
