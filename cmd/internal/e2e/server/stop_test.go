@@ -23,10 +23,11 @@ import (
 )
 
 // stopModule runs each kind of server code. Each reports to the test, waits for it, writes, and reports again.
+// The first report is a POST, which counts as a write, or a function would stop once its client has gone.
 const stopModule = `
 local nk = require("nakama")
 local function work(name)
-  nk.http_request(URL .. "/begin/" .. name, "GET", {}, nil, 60000)
+  nk.http_request(URL .. "/begin/" .. name, "POST", {}, "", 60000)
   nk.storage_write({{collection = "work", key = name, value = {done = true}}})
   nk.http_request(URL .. "/end/" .. name, "GET", {})
 end

@@ -80,7 +80,7 @@ var staffActions = []struct{ name, request, results, scope string }{
 const impersonal = `notification.broadcast notification.withdraw group.update group.export board.create board.delete
 	tournament.create tournament.edit import.resets match.signal gift.preview maintenance.close maintenance.open
 	maintenance.require wallet.find storage.find player.resolve retention.set wallet.review storage.touches
-	storage.review gift.find match.end unsettled.retry unsettled.discard`
+	storage.review gift.find match.end match.settle match.discard unsettled.retry unsettled.discard`
 
 func TestEveryActionIsInTheHistory(t *testing.T) {
 	t.Parallel()
