@@ -66,7 +66,7 @@ func (m *Machine) SlotHistory(s grid.Slot) (h History) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	if at := m.slots.get(s); at != nil {
-		h.Bytes, h.FileBytes = at.Boards().SealedBytes()
+		h.Bytes, h.FileBytes = at.Closed().SealedBytes()
 	}
 	return h
 }

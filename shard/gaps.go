@@ -6,10 +6,10 @@ import (
 	"iter"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/closed"
 	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/leaderboard"
 )
 
 // A closed period whose segment is damaged becomes a gap on that replica. See decision 55. All
@@ -69,16 +69,17 @@ func (p *page) yieldStates(first grid.Slot, yield func(grid.Slot, *slot.Slot) bo
 }
 
 // Gaps returns the closed periods that this replica cannot read.
-func (m *Machine) Gaps() (all []leaderboard.Gap) {
+func (m *Machine) Gaps() (all []closed.Gap) {
 	for _, s := range m.states() {
-		all = s.Boards().Gaps(all)
+		all = s.Closed().Gaps(all)
 	}
 	return all
 }
 
-// editBoards calls edit under the write lock, with a slot's boards and its logical time, unless the
-// slot is missing or the machine has halted. The callback reports whether it has changed them.
-func (m *Machine) editBoards(at grid.Slot, edit func(*leaderboard.Boards, int64) bool) {
+// editClosed calls edit under the write lock, with a slot's closed objects and its logical time,
+// unless the slot is missing or the machine has halted. The callback reports whether it has changed
+// them.
+func (m *Machine) editClosed(at grid.Slot, edit func(closed.State, int64) bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	p := m.slots.pages[at/slotsPerPage]
@@ -90,9 +91,9 @@ func (m *Machine) editBoards(at grid.Slot, edit func(*leaderboard.Boards, int64)
 	if s == nil {
 		return
 	}
-	changed := s.EditBoards(func(b *leaderboard.Boards) bool { return edit(b, s.Stamp()) })
+	changed := s.EditClosed(func(state closed.State) bool { return edit(state, s.Stamp()) })
 	if changed && entry.slot != nil {
-		entry.due = min(entry.due, s.Boards().Due())
+		entry.due = min(entry.due, s.Closed().Due())
 		m.lowerDue(entry.due)
 	}
 }
@@ -106,46 +107,46 @@ func (m *Machine) Suspend(isDamaged func(segment.Name) bool) {
 		}
 	}
 	for _, at := range sealed {
-		m.editBoards(at, func(b *leaderboard.Boards, stamp int64) bool {
-			return b.Suspend(stamp, isDamaged)
+		m.editClosed(at, func(state closed.State, stamp int64) bool {
+			return state.Suspend(stamp, isDamaged)
 		})
 	}
 }
 
 // CopyPeriod returns a copy of a closed period, or nil if this replica has no intact one.
-func (m *Machine) CopyPeriod(id leaderboard.PeriodID) (c *leaderboard.Copy) {
+func (m *Machine) CopyPeriod(id closed.ID) (c closed.Copy) {
 	asOf := m.Stamp() / 1e6
-	m.editBoards(grid.SlotOf(id.Key), func(b *leaderboard.Boards, stamp int64) bool {
-		c = b.Copy(id, stamp, asOf)
+	m.editClosed(grid.SlotOf(id.Key), func(state closed.State, stamp int64) bool {
+		c = state.Copy(id, stamp, asOf)
 		return false
 	})
 	return c
 }
 
-// BeginRepair starts to repair a gap, or returns leaderboard.ErrNoGap. The caller prepares the
+// BeginRepair starts to repair a gap, or returns closed.ErrNoGap. The caller prepares the
 // repair without a lock, and then calls CommitRepair.
-func (m *Machine) BeginRepair(id leaderboard.PeriodID) (r *leaderboard.Repair, err error) {
-	err = leaderboard.ErrNoGap
-	m.editBoards(grid.SlotOf(id.Key), func(b *leaderboard.Boards, _ int64) bool {
-		r, err = b.Repair(id)
+func (m *Machine) BeginRepair(id closed.ID) (r closed.Repair, err error) {
+	err = closed.ErrNoGap
+	m.editClosed(grid.SlotOf(id.Key), func(state closed.State, _ int64) bool {
+		r, err = state.Repair(id)
 		return false
 	})
 	return r, err
 }
 
-// CommitRepair ends a gap. After leaderboard.ErrNewerCopy, it can be called again.
-func (m *Machine) CommitRepair(r *leaderboard.Repair) (err error) {
+// CommitRepair ends a gap. After closed.ErrNewerCopy, it can be called again.
+func (m *Machine) CommitRepair(r closed.Repair) (err error) {
 	defer segment.Catch(&err)
-	err = leaderboard.ErrNoGap
-	m.editBoards(grid.SlotOf(r.ID.Key), func(b *leaderboard.Boards, stamp int64) bool {
-		err = b.Commit(r, stamp)
+	err = closed.ErrNoGap
+	m.editClosed(grid.SlotOf(r.ID().Key), func(state closed.State, stamp int64) bool {
+		err = state.Commit(r, stamp)
 		return err == nil
 	})
 	return err
 }
 
 // RepairFromOwnFile ends a gap whose file is intact again. It calls pause often.
-func (m *Machine) RepairFromOwnFile(id leaderboard.PeriodID, pause func() error) error {
+func (m *Machine) RepairFromOwnFile(id closed.ID, pause func() error) error {
 	r, err := m.BeginRepair(id)
 	if err != nil {
 		return err
@@ -165,10 +166,10 @@ func (m *Machine) RemoveGaps() error {
 	for _, gap := range m.Gaps() {
 		if gap.Deferred > 0 {
 			return fmt.Errorf("%v is damaged and has changes, which a snapshot can hold only once "+
-				"the data is migrated", gap.PeriodID)
+				"the data is migrated", slot.Describe(gap.ID))
 		}
 		// Without changes, this reads nothing.
-		if err := m.RepairFromOwnFile(gap.PeriodID, func() error { return nil }); err != nil {
+		if err := m.RepairFromOwnFile(gap.ID, func() error { return nil }); err != nil {
 			return err
 		}
 	}
@@ -176,9 +177,9 @@ func (m *Machine) RemoveGaps() error {
 }
 
 // DropPeriod deletes a closed period outside the log, so the shard must have no other replica.
-func (m *Machine) DropPeriod(id leaderboard.PeriodID) {
-	m.editBoards(grid.SlotOf(id.Key), func(b *leaderboard.Boards, _ int64) bool {
-		b.DropPeriod(id)
+func (m *Machine) DropPeriod(id closed.ID) {
+	m.editClosed(grid.SlotOf(id.Key), func(state closed.State, _ int64) bool {
+		state.DropClosed(id)
 		return true
 	})
 }
@@ -189,9 +190,9 @@ var ErrNotWhole = errors.New("is damaged")
 // CheckWhole returns an error if a slot has a gap. Such a slot must not migrate, because the source
 // shard's other replicas would then delete their copies, which may be intact.
 func CheckWhole(s *slot.Slot) error {
-	gaps := s.Boards().Gaps(nil)
+	gaps := s.Closed().Gaps(nil)
 	if len(gaps) > 0 {
-		return fmt.Errorf("%v %w", gaps[0].PeriodID, ErrNotWhole)
+		return fmt.Errorf("%v %w", slot.Describe(gaps[0].ID), ErrNotWhole)
 	}
 	return nil
 }

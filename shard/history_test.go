@@ -321,7 +321,7 @@ func TestDamagedSegmentFailsCleanly(t *testing.T) {
 		t.Errorf("a deletion gives %v and %d gaps, and a later read %v", err, len(g.Gaps()), page(0))
 	}
 	g.SetRepairFailed(true)
-	if err := page(g.Gaps()[0].End); fault.CodeOf(err) != fault.DataLoss {
+	if err := page(g.Gaps()[0].ID.End); fault.CodeOf(err) != fault.DataLoss {
 		t.Errorf("after a failed repair, the damaged period gives %v", err)
 	}
 	if CheckWhole(g.slots.get(g.slot)) == nil {

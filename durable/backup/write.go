@@ -3,7 +3,7 @@ package backup
 import (
 	"io"
 
-	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/core/closed"
 	"github.com/thronggrid/throng/grid/record"
 )
 
@@ -34,7 +34,7 @@ type Summary struct {
 	Bytes uint64 // file size
 	// Gaps lists the periods that are missing because their files were damaged. Only a caller that
 	// decodes the shards can set it.
-	Gaps []leaderboard.Gap
+	Gaps []closed.Gap
 }
 
 // Write writes s to w as a backup file. After writing each shard, it clears the shard's Encode

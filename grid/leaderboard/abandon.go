@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/closed"
 )
 
 // abandonLevel is the feature level from which Abandon is available.
@@ -24,12 +25,12 @@ type abandonCommand struct {
 }
 
 func (b *Boards) abandon(_ *grid.Turn, c abandonCommand) error {
-	b.DropPeriod(PeriodID{c.key, c.end})
+	b.DropClosed(closed.ID{Key: c.key, End: c.end})
 	return nil
 }
 
-// DropPeriod deletes a past period, with its hidden records. It needs exclusive access to b.
-func (b *Boards) DropPeriod(id PeriodID) {
+// DropClosed deletes a past period, with its hidden records. It needs exclusive access to b.
+func (b *Boards) DropClosed(id closed.ID) {
 	x, found := b.byName.Get(id.Key)
 	if !found || isShadow(id.Key) {
 		return

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/closed"
 	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard/ranking"
@@ -75,11 +76,8 @@ func newChange(t *grid.Turn, kind grid.Kind, body []byte) change {
 // deletions, renames and shadow bans wait for a repair.
 const deferredMax = 1 << 20
 
-// PeriodID names a past period.
-type PeriodID struct {
-	Key string // the board's name, plus a suffix for a stripe
-	End int64  // in Unix seconds
-}
+// PeriodID names a past period. Its Key is the board's name, plus a suffix for a stripe.
+type PeriodID closed.ID
 
 // Board returns the name of the period's board.
 func (id PeriodID) Board() string { return displayName(id.Key) }
@@ -93,19 +91,13 @@ func (id PeriodID) String() string {
 	return text
 }
 
-// Gap describes a past period whose file is damaged or missing.
-type Gap struct {
-	PeriodID
-	Records  int // how many it had when it was suspended
-	File     segment.Info
-	Deferred int // how many changes wait for its repair
-}
+var _ closed.State = (*Boards)(nil)
 
 // Gaps appends the suspended periods.
-func (b *Boards) Gaps(all []Gap) []Gap {
+func (b *Boards) Gaps(all []closed.Gap) []closed.Gap {
 	b.eachSealed(func(x *board, p *period) {
 		if p.gap != nil {
-			all = append(all, Gap{PeriodID: PeriodID{x.name, p.end}, Records: p.len(),
+			all = append(all, closed.Gap{ID: closed.ID{Key: x.name, End: p.end}, Records: p.len(),
 				File: p.sealed.file.Info(), Deferred: len(p.gap.changes)})
 		}
 	})
@@ -327,8 +319,8 @@ func (b *Boards) needsCommand(search func() bool) bool {
 // set back to now.
 func (b *Boards) rewindGaps(now int64) {
 	for _, g := range b.Gaps(nil) {
-		x, _ := b.byName.Get(g.Key)
-		p := b.writablePast(x).period(g.End)
+		x, _ := b.byName.Get(g.ID.Key)
+		p := b.writablePast(x).period(g.ID.End)
 		next := *p.gap
 		next.since = min(next.since, now-1)
 		next.changes = slices.Clone(next.changes)

@@ -6,36 +6,28 @@ import (
 	"fmt"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/closed"
 	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/leaderboard/ranking"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// Copy is one past period as a replica or a backup has it, with its hidden records.
-type Copy struct {
-	ID    PeriodID
-	Stamp int64 // the slot's logical time when the copy was made
-	// AsOf is a time in Unix seconds at which the copy was up to date. An idle slot's Stamp can be
+// periodCopy is one past period, with its hidden records. It implements closed.Copy.
+type periodCopy struct {
+	id    PeriodID
+	stamp int64 // the slot's logical time when the copy was made
+	// asOf is a time in Unix seconds at which the copy was up to date. An idle slot's stamp can be
 	// much earlier.
-	AsOf int64
+	asOf int64
 
 	boards *Boards // a board with only this period, and perhaps its shadow board
 }
 
-// Errors of a Repair.
-var (
-	ErrNoGap = errors.New("the period is not damaged")
-	// ErrOlderCopy means that the copy may be missing changes, such as deletions of players.
-	ErrOlderCopy = errors.New("the copy is older than the damaged file")
-	// ErrNewerCopy means that the copy has changes that this replica has not applied yet.
-	ErrNewerCopy = errors.New("the copy is newer than this replica")
-
-	errCopyDamaged = errors.New("the copy is damaged too")
-)
+var errCopyDamaged = errors.New("the copy is damaged too")
 
 // Copy returns a copy of an intact past period, or nil. The stamp is the slot's logical time. It
-// needs exclusive access to b. The copy supports only Encode and File, which need no lock.
-func (b *Boards) Copy(id PeriodID, stamp, asOf int64) *Copy {
+// needs exclusive access to b.
+func (b *Boards) Copy(id closed.ID, stamp, asOf int64) closed.Copy {
 	x, found := b.byName.Get(id.Key)
 	if !found || isShadow(id.Key) {
 		return nil
@@ -51,7 +43,7 @@ func (b *Boards) Copy(id PeriodID, stamp, asOf int64) *Copy {
 			boards.addHidden(id.Key, s.past[k])
 		}
 	}
-	return &Copy{ID: id, Stamp: stamp, AsOf: asOf, boards: boards}
+	return &periodCopy{id: PeriodID(id), stamp: stamp, asOf: asOf, boards: boards}
 }
 
 // alone returns a slot with a board that has the settings of x, and no period but p. The board is
@@ -83,16 +75,15 @@ func (b *Boards) addHidden(key string, p period) {
 
 // periods returns the copy's board, and its public and hidden records. A period is nil if it has
 // no records.
-func (c *Copy) periods() (x *board, public, hidden *period) {
-	x, _ = c.boards.byName.Get(c.ID.Key)
+func (c *periodCopy) periods() (x *board, public, hidden *period) {
+	x, _ = c.boards.byName.Get(c.id.Key)
 	if s := c.boards.shadow(x); s != nil {
-		hidden = s.period(c.ID.End)
+		hidden = s.period(c.id.End)
 	}
-	return x, x.period(c.ID.End), hidden
+	return x, x.period(c.id.End), hidden
 }
 
-// File returns the segment that has the copy's records, or nil if they are in memory.
-func (c *Copy) File() segment.File {
+func (c *periodCopy) File() segment.File {
 	if _, p, _ := c.periods(); p.isOnDisk() {
 		return p.sealed.file.File
 	}
@@ -101,37 +92,39 @@ func (c *Copy) File() segment.File {
 
 // Encode writes [stamp, time], and then the public and the hidden period as in a snapshot. If there
 // are no hidden records, that period's head has a count of 0.
-func (c *Copy) Encode(e *pack.Encoder) {
-	e.End(appendCopyHead(e.Begin(), copyHead{c.Stamp, c.AsOf}))
+func (c *periodCopy) Encode(e *pack.Encoder) {
+	e.End(appendCopyHead(e.Begin(), copyHead{c.stamp, c.asOf}))
 	x, public, hidden := c.periods()
 	x.encodePeriod(e, public)
-	x.encodePeriod(e, cmp.Or(hidden, &period{end: c.ID.End, set: ranking.New(0)}))
+	x.encodePeriod(e, cmp.Or(hidden, &period{end: c.id.End, set: ranking.New(0)}))
 }
 
 //codec:generate append=appendCopyHead decode=decodeCopyHead
 type copyHead struct{ stamp, asOf int64 }
 
-// Repair builds an intact period for a gap. Call UseOwnFile or UseCopy, and then Commit.
-type Repair struct {
-	ID PeriodID
+// periodRepair builds an intact period for a gap. It implements closed.Repair.
+type periodRepair struct {
+	id PeriodID
 
 	board     board  // only its settings
 	suspended period // as it was when the repair began
 
-	copy         *Copy
+	copy         *periodCopy
 	replayed     int // how many of the gap's changes the copy has
 	acceptsNewer bool
 }
 
 // Repair starts to repair a gap. It needs the same access to b as a query.
-func (b *Boards) Repair(id PeriodID) (*Repair, error) {
-	x, p := b.findGap(id)
+func (b *Boards) Repair(id closed.ID) (closed.Repair, error) {
+	x, p := b.findGap(PeriodID(id))
 	if p == nil {
-		return nil, ErrNoGap
+		return nil, closed.ErrNoGap
 	}
 	settings := board{name: x.name, settings: x.settings, born: x.born, part: x.part}
-	return &Repair{ID: id, board: settings, suspended: *p}, nil
+	return &periodRepair{id: PeriodID(id), board: settings, suspended: *p}, nil
 }
+
+func (r *periodRepair) ID() closed.ID { return closed.ID(r.id) }
 
 // findGap returns a suspended period and its board, or nil.
 func (b *Boards) findGap(id PeriodID) (*board, *period) {
@@ -146,9 +139,7 @@ func (b *Boards) findGap(id PeriodID) (*board, *period) {
 	return x, &x.past[i]
 }
 
-// UseOwnFile prepares a repair from the period's own file, which must be intact again. It needs no
-// lock, and calls pause often.
-func (r *Repair) UseOwnFile(pause func() error) (err error) {
+func (r *periodRepair) UseOwnFile(pause func() error) (err error) {
 	defer segment.Catch(&err)
 	p := r.suspended
 	sealed := *p.sealed
@@ -162,22 +153,19 @@ func (r *Repair) UseOwnFile(pause func() error) (err error) {
 }
 
 // ownHidden returns the hidden records that the period had when it was suspended.
-func (r *Repair) ownHidden() period {
+func (r *periodRepair) ownHidden() period {
 	h := r.suspended.gap.hidden
-	p := period{end: r.ID.End, pinned: h.pinned, sealed: r.suspended.sealed}
+	p := period{end: r.id.End, pinned: h.pinned, sealed: r.suspended.sealed}
 	return *r.board.decodeRows(&p, h.rows, h.count)
 }
 
-func (r *Repair) startFrom(public, hidden period, stamp int64) {
-	r.copy = &Copy{ID: r.ID, Stamp: stamp, boards: r.board.alone(public)}
-	r.copy.boards.addHidden(r.ID.Key, hidden)
+func (r *periodRepair) startFrom(public, hidden period, stamp int64) {
+	r.copy = &periodCopy{id: r.id, stamp: stamp, boards: r.board.alone(public)}
+	r.copy.boards.addHidden(r.id.Key, hidden)
 	r.replayed = 0
 }
 
-// UseCopy prepares a repair from what Copy.Encode wrote. Unless acceptOlder is set, it fails with
-// ErrOlderCopy if the result could differ from the period on intact replicas. It needs no lock, and
-// calls pause often.
-func (r *Repair) UseCopy(d *pack.Decoder, acceptOlder bool, pause func() error) (err error) {
+func (r *periodRepair) UseCopy(d *pack.Decoder, acceptOlder bool, pause func() error) (err error) {
 	defer segment.Catch(&err)
 	head, err := decodeCopyHead(d.Next())
 	if err != nil {
@@ -212,19 +200,19 @@ func (r *Repair) UseCopy(d *pack.Decoder, acceptOlder bool, pause func() error) 
 	isComplete := head.asOf > r.suspended.sealed.file.Info().Made &&
 		public.len() == r.suspended.len()
 	if !isComplete && !acceptOlder {
-		return ErrOlderCopy
+		return closed.ErrOlderCopy
 	}
 	r.startFrom(public, r.ownHidden(), g.since)
 	return r.replay(g.changes, pause)
 }
 
 // decodePeriod reads one period of a copy. It is sealed if it needs more than bytesMax of memory.
-func (r *Repair) decodePeriod(d *pack.Decoder, bytesMax int64) (period, error) {
+func (r *periodRepair) decodePeriod(d *pack.Decoder, bytesMax int64) (period, error) {
 	head, err := decodePeriodHead(d.Next())
 	if err != nil {
 		return period{}, err
 	}
-	if head.end != r.ID.End || head.records > BoardRecordsMax {
+	if head.end != r.id.End || head.records > BoardRecordsMax {
 		return period{}, fmt.Errorf("the copy has %d records of a period that ended at %d",
 			head.records, head.end)
 	}
@@ -238,7 +226,9 @@ func (r *Repair) decodePeriod(d *pack.Decoder, bytesMax int64) (period, error) {
 
 // restoresOwnFile writes a period to the store, and reports whether that gave the damaged file's
 // content. The store has then replaced that file.
-func (r *Repair) restoresOwnFile(s segment.Store, p *period, pause func() error) (bool, error) {
+func (r *periodRepair) restoresOwnFile(
+	s segment.Store, p *period, pause func() error,
+) (bool, error) {
 	damaged := r.suspended.sealed.file.Info().Name
 	if p.isOnDisk() && len(p.sealed.edits) == 0 {
 		return p.sealed.file.Info().Name == damaged, nil
@@ -253,7 +243,7 @@ func (r *Repair) restoresOwnFile(s segment.Store, p *period, pause func() error)
 }
 
 // applyEdits gives an earlier copy the records that the suspended period has in memory.
-func (r *Repair) applyEdits(p *period) {
+func (r *periodRepair) applyEdits(p *period) {
 	own := r.suspended
 	own.pinned = own.gap.pinned
 	p.pinned = own.pinned
@@ -284,10 +274,10 @@ func (r *Repair) applyEdits(p *period) {
 }
 
 // replay applies the changes that the copy is missing.
-func (r *Repair) replay(changes []change, pause func() error) error {
+func (r *periodRepair) replay(changes []change, pause func() error) error {
 	for _, c := range changes[r.replayed:] {
 		r.replayed++
-		if c.at <= r.copy.Stamp {
+		if c.at <= r.copy.stamp {
 			continue
 		}
 		r.copy.apply(&c)
@@ -295,13 +285,13 @@ func (r *Repair) replay(changes []change, pause func() error) error {
 			return err
 		}
 	}
-	if _, p := r.copy.boards.findGap(r.ID); p != nil {
+	if _, p := r.copy.boards.findGap(r.id); p != nil {
 		return errCopyDamaged
 	}
 	return nil
 }
 
-func (c *Copy) apply(deferred *change) {
+func (c *periodCopy) apply(deferred *change) {
 	t := &grid.Turn{Stamp: deferred.stamp, FeatureLevel: deferred.level}
 	switch deferred.kind {
 	case kindDeleteOwner:
@@ -319,27 +309,27 @@ func (c *Copy) apply(deferred *change) {
 	}
 }
 
-// AcceptNewer lets Commit use a copy that is newer than the replica.
-func (r *Repair) AcceptNewer() { r.acceptsNewer = true }
+func (r *periodRepair) AcceptNewer() { r.acceptsNewer = true }
 
 // Commit ends a gap with a prepared repair. The stamp is the slot's logical time. After
-// ErrNewerCopy, it can be called again. It needs exclusive access to b.
-func (b *Boards) Commit(r *Repair, stamp int64) error {
-	x, p := b.findGap(r.ID)
+// closed.ErrNewerCopy, it can be called again. It needs exclusive access to b.
+func (b *Boards) Commit(prepared closed.Repair, stamp int64) error {
+	r := prepared.(*periodRepair)
+	x, p := b.findGap(r.id)
 	switch {
 	case p == nil || p.sealed != r.suspended.sealed:
-		return ErrNoGap
-	case r.copy.Stamp > stamp && !r.acceptsNewer:
-		return ErrNewerCopy
+		return closed.ErrNoGap
+	case r.copy.stamp > stamp && !r.acceptsNewer:
+		return closed.ErrNewerCopy
 	}
 	if err := r.replay(p.gap.changes, func() error { return nil }); err != nil {
 		return err
 	}
 	_, public, hidden := r.copy.periods()
 	b.gen++ // b may be a clone, which shares its boards with the original
-	b.replacePast(x, r.ID.End, public)
+	b.replacePast(x, r.id.End, public)
 	if hidden != nil {
-		b.addHidden(r.ID.Key, *hidden)
+		b.addHidden(r.id.Key, *hidden)
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/closed"
 	"github.com/thronggrid/throng/grid/core/gridtest"
 	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/core/walk"
@@ -63,7 +64,7 @@ func (r *replica) damage(id PeriodID, random *rand.Rand) (name segment.Name, int
 func (r *replica) copyOf(t *testing.T, id PeriodID, stamp int64) []byte {
 	var out bytes.Buffer
 	e := pack.NewEncoder(&out)
-	r.Copy(id, stamp, stamp/second).Encode(e)
+	r.Copy(closed.ID(id), stamp, stamp/second).Encode(e)
 	if err := e.Flush(); err != nil {
 		t.Fatal(err)
 	}
@@ -71,8 +72,8 @@ func (r *replica) copyOf(t *testing.T, id PeriodID, stamp int64) []byte {
 }
 
 // prepare starts a repair from an encoded copy, or from the period's own file if that is nil.
-func (r *replica) prepare(id PeriodID, encoded []byte, acceptOlder bool) (*Repair, error) {
-	repair, err := r.Repair(id)
+func (r *replica) prepare(id PeriodID, encoded []byte, acceptOlder bool) (closed.Repair, error) {
+	repair, err := r.Repair(closed.ID(id))
 	if err != nil {
 		return nil, err
 	}
@@ -250,7 +251,7 @@ func TestOlderCopyNeedsConsent(t *testing.T) {
 	r.Suspend(gapTurn(10).Stamp, func(n segment.Name) bool { return n == name })
 	r.DeleteUser(gapTurn(11), person(300))
 
-	if _, err := r.prepare(periodOf(0), backup, false); !errors.Is(err, ErrOlderCopy) {
+	if _, err := r.prepare(periodOf(0), backup, false); !errors.Is(err, closed.ErrOlderCopy) {
 		t.Fatalf("the older copy gives %v", err)
 	}
 	repair, err := r.prepare(periodOf(0), backup, true)
@@ -270,7 +271,7 @@ func TestNewerCopyWaitsForTheReplica(t *testing.T) {
 		t.Fatal(err)
 	}
 	early, late := r.Commit(repair, gapTurn(19).Stamp), r.Commit(repair, gapTurn(20).Stamp)
-	if !errors.Is(early, ErrNewerCopy) || late != nil {
+	if !errors.Is(early, closed.ErrNewerCopy) || late != nil {
 		t.Errorf("before the copy's time: %v; then: %v", early, late)
 	}
 }
@@ -368,7 +369,7 @@ func FuzzCopy(f *testing.F) {
 	sealAll(f, b, disk)
 	var seed bytes.Buffer
 	e := pack.NewEncoder(&seed)
-	history(f, 1, 3).Copy(periodOf(0), 0, 0).Encode(e)
+	history(f, 1, 3).Copy(closed.ID(periodOf(0)), 0, 0).Encode(e)
 	_ = e.Flush()
 	f.Add(seed.Bytes())
 	b.Suspend(1, func(segment.Name) bool { return true })

@@ -27,11 +27,11 @@ const offerWait = 500 * time.Millisecond
 type movingFiles struct{ n *Node }
 
 func (f movingFiles) Seal(number int, s grid.Slot) error {
-	return f.onThisNode(f.n.Shards.SealNew(number, s))
+	return f.onThisNode(f.n.Shards.Files().SealNew(number, s))
 }
 
 func (f movingFiles) SealCopy(number int, copied *slot.Slot) error {
-	return f.onThisNode(f.n.Shards.SealCopy(number, copied))
+	return f.onThisNode(f.n.Shards.Files().SealCopy(number, copied))
 }
 
 // onThisNode names the node in an error, since operators expect a move to need the target's disks.
@@ -71,7 +71,7 @@ func (n *Node) takeOffer(request []byte) ([]byte, error) {
 	if err != nil {
 		return nil, fault.New(fault.InvalidArgument, "invalid offer of files: %v", err)
 	}
-	status := n.Shards.TakeOffer(&o)
+	status := n.Shards.Files().TakeOffer(&o)
 	return appendFileStatus(nil, &status), nil
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/thronggrid/throng/shard"
 	"github.com/thronggrid/throng/shard/accountcache"
 	"github.com/thronggrid/throng/shard/cluster"
+	"github.com/thronggrid/throng/shard/files"
 	"github.com/thronggrid/throng/shard/forward"
 	"github.com/thronggrid/throng/shard/host"
 	"github.com/thronggrid/throng/shard/internal/chans"
@@ -107,7 +108,7 @@ func Open(o Options) (*Node, error) {
 	return n, nil
 }
 
-func (n *Node) fetch(node uint32, want host.Want) io.Reader {
+func (n *Node) fetch(node uint32, want files.Want) io.Reader {
 	return n.member.Load().Fetch(node, want)
 }
 

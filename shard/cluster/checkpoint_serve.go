@@ -5,6 +5,7 @@ import (
 
 	"github.com/thronggrid/throng/durable/checkpoint"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/shard"
@@ -73,8 +74,8 @@ func takeState(copies *shard.DetachedSlots, at grid.Slot) checkpoint.State {
 	}
 	s := copies.Take(at)
 	var gaps []string
-	for _, gap := range s.Boards().Gaps(nil) {
-		gaps = append(gaps, gap.PeriodID.String())
+	for _, gap := range s.Closed().Gaps(nil) {
+		gaps = append(gaps, slot.Describe(gap.ID))
 	}
 	if len(gaps) == 0 {
 		return s

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/shard/host"
+	"github.com/thronggrid/throng/shard/files"
 	"github.com/thronggrid/throng/shard/peer"
 )
 
@@ -27,7 +27,7 @@ const (
 type copyRequest struct {
 	id     uint64
 	offset uint64 // detects a lost or repeated request
-	want   []byte // an encoded host.Want, in the first request
+	want   []byte // an encoded files.Want, in the first request
 }
 
 type copyCall struct {
@@ -37,7 +37,7 @@ type copyCall struct {
 
 // Fetch returns a reader of what another node answers to want. It needs no closing. If n is nil,
 // as while the node is still joining, reads fail.
-func (n *Node) Fetch(node uint32, want host.Want) io.Reader {
+func (n *Node) Fetch(node uint32, want files.Want) io.Reader {
 	return &fetcher{n: n, from: node, next: copyRequest{want: want.Append(nil)}}
 }
 
@@ -149,11 +149,11 @@ func (n *Node) answerCopy(open *copyStreams, r copyRequest) []byte {
 }
 
 func (n *Node) openCopy(r copyRequest) (*copyStream, error) {
-	var want host.Want
+	var want files.Want
 	if err := parse("a request for a copy", r.want, want.Decode); err != nil {
 		return nil, err
 	}
-	reader, err := n.host.OpenCopy(want)
+	reader, err := n.host.Files().OpenCopy(want)
 	if err != nil {
 		return nil, err
 	}

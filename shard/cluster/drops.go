@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid/core/clock"
-	"github.com/thronggrid/throng/shard/host"
+	"github.com/thronggrid/throng/shard/files"
 )
 
 // A replica that was removed from its shard may have the last intact copy of a closed period. It is
@@ -90,7 +90,7 @@ func (n *Node) checkDrop(group int, voters []uint32) {
 		n.drops.finish(group, dropAllowed)
 		return
 	}
-	if errors.Is(err, host.ErrLastCopy) && n.drops.isFirstWait(group) {
+	if errors.Is(err, files.ErrLastCopy) && n.drops.isFirstWait(group) {
 		n.log.Warn("keeping a removed replica until the voters can read its closed periods",
 			"shard", group, "reason", err)
 	}
@@ -103,8 +103,8 @@ func (n *Node) checkDrop(group int, voters []uint32) {
 func (n *Node) checkRedundant(group int, voters []uint32) error {
 	answered := false
 	for _, voter := range voters {
-		err := n.host.CheckRedundant(group, voter)
-		if errors.Is(err, host.ErrLastCopy) {
+		err := n.host.Files().CheckRedundant(group, voter)
+		if errors.Is(err, files.ErrLastCopy) {
 			return fmt.Errorf("node %d: %w", voter, err)
 		}
 		answered = answered || err == nil

@@ -18,6 +18,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/shard"
+	"github.com/thronggrid/throng/shard/files"
 	"github.com/thronggrid/throng/shard/host"
 	"github.com/thronggrid/throng/shard/internal/fitness"
 	"github.com/thronggrid/throng/shard/meta"
@@ -30,7 +31,7 @@ func testNode(t *testing.T, fs vfs.FS) *Node {
 	h, err := host.Open(host.Options{FS: fs, Dir: "d", Clock: clock.Real(),
 		Logger: slog.New(slog.DiscardHandler), Meta: m,
 		// The other nodes have no gaps, and so no use for a removed replica's files.
-		Fetch: func(uint32, host.Want) io.Reader {
+		Fetch: func(uint32, files.Want) io.Reader {
 			return bytes.NewReader(pack.AppendArray(pack.AppendArray(nil, 1), 0))
 		},
 		Fatal: func(err error) { t.Error(err) }})

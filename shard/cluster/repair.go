@@ -8,7 +8,8 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid/core/clock"
-	"github.com/thronggrid/throng/shard/host"
+	"github.com/thronggrid/throng/grid/core/slot"
+	"github.com/thronggrid/throng/shard/files"
 )
 
 // CheckDamage is the check that fails while a node has a damaged replica.
@@ -36,7 +37,7 @@ func (n *Node) keepRepairing() {
 	pause := repairPauseMin
 	for {
 		select {
-		case <-n.host.DamageFound():
+		case <-n.host.Files().DamageFound():
 			pause = repairPauseMin
 		case <-retry.c:
 			pause = min(2*pause, repairPauseMax)
@@ -46,7 +47,7 @@ func (n *Node) keepRepairing() {
 		}
 		retry.stop()
 		retry = deadline{}
-		if len(n.host.Incomplete()) == 0 {
+		if len(n.host.Files().Incomplete()) == 0 {
 			continue
 		}
 		if !r.repairAll() {
@@ -66,7 +67,7 @@ type repairer struct {
 // repairAll reports whether every repair has succeeded.
 func (r *repairer) repairAll() (succeeded bool) {
 	var failures []error
-	for _, group := range r.host.Incomplete() {
+	for _, group := range r.host.Files().Incomplete() {
 		if err := r.repair(group); err != nil {
 			failures = append(failures, fmt.Errorf("shard %d: %w", group, err))
 		}
@@ -88,7 +89,7 @@ func (r *repairer) repair(group int) error {
 	for _, other := range *r.others.Load() {
 		nodes = append(nodes, other.Number)
 	}
-	failure := r.host.Repair(group, nodes)
+	failure := r.host.Files().Repair(group, nodes)
 	if failure == nil {
 		return nil
 	}
@@ -103,7 +104,7 @@ func (r *repairer) repair(group int) error {
 		r.transfers.add(transfer{group: group, to: others[heir].node})
 		return failure
 	}
-	if !errors.Is(failure, host.ErrNeedsRestart) || !r.mayRestart(leader, others) {
+	if !errors.Is(failure, files.ErrNeedsRestart) || !r.mayRestart(leader, others) {
 		return failure
 	}
 	r.log.Warn("restarting a damaged replica", "shard", group)
@@ -209,7 +210,7 @@ func damageText(group int) string {
 
 // damageProblems describes this node's damaged replicas.
 func (n *Node) damageProblems() (all []Problem) {
-	for _, d := range n.host.Damages() {
+	for _, d := range n.host.Files().Damages() {
 		all = append(all, degraded(CheckDamage, damageText(d.Group)+describe(d), n.remedy(d)))
 	}
 	return all
@@ -218,13 +219,13 @@ func (n *Node) damageProblems() (all []Problem) {
 // gapsNamedMax is how many of a replica's gaps its problem names.
 const gapsNamedMax = 3
 
-func describe(d host.Damage) string {
+func describe(d files.Damage) string {
 	if len(d.Gaps) == 0 {
 		return d.Err.Error()
 	}
 	var names []string
 	for _, gap := range d.Gaps[:min(len(d.Gaps), gapsNamedMax)] {
-		names = append(names, fmt.Sprintf("%v (file %v.seg)", gap.PeriodID, gap.File.Name))
+		names = append(names, fmt.Sprintf("%v (file %v.seg)", slot.Describe(gap.ID), gap.File.Name))
 	}
 	if more := len(d.Gaps) - len(names); more > 0 {
 		names = append(names, fmt.Sprintf("%d more", more))
@@ -232,12 +233,12 @@ func describe(d host.Damage) string {
 	return "it cannot read " + strings.Join(names, " and ")
 }
 
-func (n *Node) remedy(d host.Damage) string {
+func (n *Node) remedy(d files.Damage) string {
 	byHand := "put it back from a backup, or abandon it: see 'throng admin period'"
 	switch {
 	case d.RepairErr == nil:
 		return "wait: it is being repaired"
-	case errors.Is(d.RepairErr, host.ErrNeedsRestart):
+	case errors.Is(d.RepairErr, files.ErrNeedsRestart):
 		return remedyRestart
 	case n.self.alone:
 		return byHand

@@ -20,6 +20,7 @@ import (
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/shard"
+	"github.com/thronggrid/throng/shard/files"
 )
 
 // cluster is a few nodes with one shard, connected by Raft's in-memory transport. It runs under synctest.
@@ -73,14 +74,14 @@ func (c *cluster) open(node uint32) *Host {
 }
 
 // fetch implements Options.Fetch.
-func (c *cluster) fetch(node uint32, w Want) io.Reader {
+func (c *cluster) fetch(node uint32, w files.Want) io.Reader {
 	c.mu.Lock()
 	h := c.hosts[node]
 	c.mu.Unlock()
 	if h == nil {
 		return iotest.ErrReader(errStopping)
 	}
-	r, err := h.OpenCopy(w)
+	r, err := h.Files().OpenCopy(w)
 	if err != nil {
 		return iotest.ErrReader(err)
 	}

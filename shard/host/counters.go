@@ -21,8 +21,6 @@ type counters struct {
 	refused, full                     atomic.Uint64
 	elections, installed              atomic.Uint64
 
-	repairBytes, segmentBytesSent, movedFileBytes atomic.Uint64
-
 	failedDeliveries atomic.Uint64
 
 	stores             meter.Histogram // duration of archive writes, in µs
@@ -56,12 +54,6 @@ func (c *counters) metrics(r *metrics.Registry) {
 		c.elections.Load())
 	r.Counter("throng_snapshots_installed_total", "Snapshots received from leaders that no longer "+
 		"had the required log entries.", c.installed.Load())
-	r.Counter("throng_snapshot_period_bytes_total", "Bytes of closed periods that were sent to "+
-		"followers with snapshots.", c.segmentBytesSent.Load())
-	r.Counter("throng_repair_bytes_total", "Bytes fetched from other replicas to repair damaged "+
-		"files.", c.repairBytes.Load())
-	r.Counter("throng_move_period_bytes_total", "Bytes of closed periods that were fetched for "+
-		"slots that moved to this node's replicas.", c.movedFileBytes.Load())
 
 	r.Counter("throng_deliveries_failed_total", "Deliveries that failed and are tried again.",
 		c.failedDeliveries.Load())

@@ -8,6 +8,7 @@ import (
 	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/shard"
+	"github.com/thronggrid/throng/shard/files"
 )
 
 // Cut pauses all of a node's shards between log entries, to get a consistent state for a backup:
@@ -98,7 +99,7 @@ func (c *Cut) Clone() (all []Cloned, err error) {
 		}
 		all = append(all, Cloned{Number: x.group.number, Machine: x.machine,
 			Term: x.term, Index: x.machine.Applied(), Encode: func(w io.Writer) (uint64, error) {
-				err := x.group.suspendDamaged(x.machine, catchUpWait, c.pause)
+				err := x.group.files.SuspendDamaged(x.machine, files.CatchUpWait, c.pause)
 				if err != nil {
 					return 0, err
 				}

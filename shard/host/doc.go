@@ -30,6 +30,9 @@
 // Backup pauses all appliers just long enough to clone the machines and open a view of the record
 // tables. See Cut.
 //
+// Package files keeps each shard's segments: it seals, moves and repairs them. It calls back only
+// through files.Options and files.Group (files.go).
+//
 // # Ownership
 //
 //	client      its event loop's goroutine

@@ -300,13 +300,8 @@ func (f *fsm) adoptSnapshot(files []segment.File) error {
 		return err
 	}
 	f.members.Store(&members{metas[0].ConfigurationIndex, metas[0].Configuration})
-	if f.g.segments != nil {
-		// Its age is unknown. If it counted as new, frequent restarts would keep replaced files.
-		gaps := f.g.machine.Gaps()
-		f.g.segments.keep(keptSnapshot{index: metas[0].Index, files: files, gaps: gaps})
-		f.g.held.releaseLogged(metas[0].Index)
-		f.g.endIntactGaps(gaps)
-		f.g.findGaps()
+	if f.g.files != nil {
+		f.g.files.AdoptSnapshot(metas[0].Index, files)
 	}
 	return nil
 }
@@ -323,13 +318,7 @@ func (s *frozen) write(sink raft.SnapshotSink) (size int64, err error) {
 	if s.shard == nil {
 		return s.writeMeta(w)
 	}
-	k := sink.(*snapshotSink)
-	k.own = true
-	if err := s.g.prepareGaps(s.shard); err != nil {
-		return 0, err
-	}
-	k.gaps = s.shard.Gaps()
-	return s.shard.EncodeOwn(w, k.refer)
+	return s.g.files.WriteSnapshot(sink, w, s.shard)
 }
 
 // Persist writes the cloned state machine to the snapshot sink. Raft calls it on a separate

@@ -14,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/shard"
+	"github.com/thronggrid/throng/shard/files"
 )
 
 // Group is this node's replica of one Raft group: a shard or the meta group.
@@ -26,11 +27,8 @@ type Group struct {
 	unsynced unsynced
 	// snapshots is Raft's snapshot store.
 	snapshots *snapshot.Store
-	segments  *segments     // nil for the meta group
-	halted    atomic.Bool   // a log entry needed a damaged segment, so no further one is applied
-	haltedAt  atomic.Uint64 // the index of that entry
-	damage    damage
-	held      heldFiles
+	files     *files.Replica // nil for the meta group
+	halted    atomic.Bool    // a log entry needed a damaged segment, so no further one is applied
 	lease     *lease
 	trans     *transport
 	// configured is the log index of the latest stored Raft configuration, which may be

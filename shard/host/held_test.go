@@ -1,50 +1,16 @@
 package host
 
 import (
-	"io"
 	"runtime"
-	"syscall"
+	"slices"
 	"testing"
-	"testing/iotest"
 
-	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/shard"
+	"github.com/thronggrid/throng/shard/files"
 )
-
-// A new leader's offer replaces a transfer, which then runs out of space in its last write.
-func TestReplacedTransferFreesNoFiles(t *testing.T) {
-	withAgedNode(t, func(n *agedNode) {
-		g := n.Group(0)
-		files := shard.SlotFiles{Files: []segment.Info{{Name: segment.Name{1}, Size: 100}}}
-		offer := shard.FileOffer{Slots: []shard.SlotFiles{files}, Sources: []uint32{2}}
-		old := &transfer{g: g, offer: offer, status: shard.FileStatus{Credit: 100}}
-		n.options.Fetch = func(uint32, Want) io.Reader {
-			return readerAfter{func() { g.hold(files, &transfer{g: g, offer: offer}) },
-				iotest.ErrReader(syscall.ENOSPC)}
-		}
-		wanted := g.hold(files, old)
-		if err := old.fetchAll([]wantedFile{{File: wanted[0]}}); !disk.IsFull(err) {
-			t.Fatalf("the transfer ended with %v", err)
-		}
-		if len(g.held.offeredFiles()) != 1 {
-			t.Error("the newer offer has lost its file")
-		}
-	})
-}
-
-// readerAfter calls a function before each read.
-type readerAfter struct {
-	before func()
-	io.Reader
-}
-
-func (r readerAfter) Read(b []byte) (int, error) {
-	r.before()
-	return r.Reader.Read(b)
-}
 
 // A repair visits every period of the shard, so a slot whose files are here must not start one.
 func TestArrivingSlotNeedsARepairOnlyForAwaitedFiles(t *testing.T) {
@@ -65,7 +31,7 @@ func TestArrivingSlotNeedsARepairOnlyForAwaitedFiles(t *testing.T) {
 				return n.step(number, at, slot.KindMovePart, slot.Move{Epoch: 1, Number: i, Data: data})
 			}}
 			n.must(parts.Copy(copied, fences))
-			return g.held.awaits.Load()
+			return n.awaitsFiles(number)
 		}
 		if !arrive(1, func(*Group) {}) {
 			t.Error("a replica does not look for the files that it was never offered")
@@ -73,8 +39,8 @@ func TestArrivingSlotNeedsARepairOnlyForAwaitedFiles(t *testing.T) {
 		var linked []segment.File
 		link := func(g *Group) {
 			for _, original := range copied.Segments(nil) {
-				f := g.segments.Expect(original.Info())
-				n.must(g.segments.Link(f, n.Group(0).segments.Store, g.pacer()))
+				f := g.files.Store().Expect(original.Info())
+				n.must(g.files.Store().Link(f, n.Group(0).files.Store(), n.Pacer()))
 				linked = append(linked, f)
 			}
 		}
@@ -93,7 +59,6 @@ func TestAwaitedFileIsDamagedOnlyAfterAWhile(t *testing.T) {
 		n.must(n.step(0, at, slot.KindMoveBegin, slot.Move{Epoch: 1}))
 		copied, fences := n.Group(0).machine.TakeCopy(at, 1)
 		n.must(n.Start(1, []uint32{1}))
-		g := n.Group(1)
 		n.pass(0, 8) // for the election
 		n.must(n.disk.RemoveAll(historyDir))
 		parts := shard.Parts{Send: func(i uint64, data []byte) error {
@@ -101,17 +66,30 @@ func TestAwaitedFileIsDamagedOnlyAfterAWhile(t *testing.T) {
 		}}
 		n.must(parts.Copy(copied, fences))
 
-		g.fetchAwaited()
-		g.fetchAwaited()
-		if g.damage.first != nil {
-			t.Fatalf("damage is reported at once: %v", g.damage.first)
+		fetch := func() []files.Damage {
+			n.pass(0, 1) // a sweep asks for the files again
+			if !n.awaitsFiles(1) {
+				t.Fatalf("the replica does not wait for its files: %+v", n.Files().Damages())
+			}
+			_ = n.Files().Repair(1, nil) // it fails once there is damage
+			return slices.DeleteFunc(n.Files().Damages(), func(d files.Damage) bool { return d.Group != 1 })
 		}
-		n.skew.Add(fetchGrace.Microseconds())
-		g.fetchAwaited()
-		if g.damage.first == nil {
+		for range 2 {
+			if found := fetch(); len(found) > 0 {
+				t.Fatalf("damage is reported at once: %v", found[0].Err)
+			}
+		}
+		n.skew.Add(files.FetchGrace.Microseconds())
+		if len(fetch()) == 0 {
 			t.Error("a file that stays missing is not reported")
 		}
 	})
+}
+
+// awaitsFiles reports whether a shard asks for a repair although it is not damaged.
+func (n *agedNode) awaitsFiles(number int) bool {
+	isDamaged := slices.ContainsFunc(n.Files().Damages(), func(d files.Damage) bool { return d.Group == number })
+	return !isDamaged && slices.Contains(n.Files().Incomplete(), number)
 }
 
 // step applies a step of a move to a shard.

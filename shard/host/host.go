@@ -15,6 +15,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/shard"
+	"github.com/thronggrid/throng/shard/files"
 )
 
 // MetaGroup is the number of the meta group, whose machine is Options.Meta.
@@ -38,7 +39,7 @@ type Host struct {
 	evictor     *evictor   // nil unless the archive is a grid.Loader
 	membership  membership
 	count       counters
-	damageFound chan struct{}
+	files       *files.Node
 	watcher     atomic.Pointer[watch] // set during Watch
 
 	// The slot table is nil until SetTable. The groups array holds the running replicas, indexed by
@@ -63,9 +64,6 @@ type Host struct {
 	fences  atomic.Pointer[grid.Fences] // each node's lowest incarnation that is not dead
 	level   atomic.Uint64               // feature level written into new entries
 	numbers atomic.Uint64               // sequence number of the last log entry proposed here
-
-	// releasedAt is when releaseLingering last ran, in µs. The goroutine of swapIdle owns it.
-	releasedAt int64
 
 	dead      atomic.Bool // Fatal was called
 	backingUp atomic.Bool // a backup is being taken
@@ -113,7 +111,7 @@ func Open(o Options) (*Host, error) {
 	h.arrivals.byGroup = map[int]*arrival{}
 	h.pools.recycle = h.putOutcomes
 	h.watch.change = make(chan struct{})
-	h.damageFound = make(chan struct{}, 1)
+	h.files = h.newFiles()
 	h.batcher = newBatcher(h)
 	h.beat.clock = o.Clock
 	h.beat.every = o.HeartbeatTimeout.Microseconds() / beatsDivisor

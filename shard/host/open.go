@@ -13,9 +13,8 @@ import (
 
 	"github.com/thronggrid/throng/durable/snapshot"
 	"github.com/thronggrid/throng/durable/wal"
-	"github.com/thronggrid/throng/grid"
-	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/shard"
+	"github.com/thronggrid/throng/shard/files"
 	"github.com/thronggrid/throng/shard/internal/chans"
 )
 
@@ -49,12 +48,12 @@ func (h *Host) openGroup(number int, founders []uint32) (*Group, error) {
 	if number == MetaGroup {
 		g.state = h.options.Meta
 	} else {
-		g.openMachine()
-		g.held.logEnd, err = log.LastIndex()
+		logEnd, err := log.LastIndex()
 		if err != nil {
 			return nil, err
 		}
-		store = snapshotStore{snapshots, g}
+		g.openMachine(logEnd)
+		store = g.files.SnapshotStore()
 	}
 	g.flights.watcher = newWorker()
 	g.confirms.worker = newWorker()
@@ -73,22 +72,16 @@ func (h *Host) openGroup(number int, founders []uint32) (*Group, error) {
 }
 
 // openMachine gives a shard's replica its empty state. A Stored has no log, so it must not use one.
-func (g *Group) openMachine() {
+func (g *Group) openMachine(logEnd uint64) {
 	h := g.host
-	g.segments = &segments{Store: h.newSegmentStore(g.number, g.noteDamage),
-		publishing: make(chan struct{}, 1)}
-	g.damage.repairing = make(chan struct{}, 1)
 	g.machine = shard.NewMachine()
-	g.machine.UseSegments(g.segments)
-	g.machine.UseArrivals(partFiles{g})
 	if h.swap != nil {
 		g.machine.UseSwap(h.swap)
 		g.machine.UsePartsSwap(h.partsSwap)
 	}
 	g.state = g.machine
-	g.held.offered = map[grid.Slot]offered{}
-	g.held.logged = map[segment.Name]loggedFile{}
-	g.held.started = h.clock.Micros()
+	g.files = h.files.NewReplica(files.ReplicaOptions{Number: g.number, Group: filesGroup{g},
+		Machine: g.machine, Snapshots: g.snapshots, LogEnd: logEnd, Stop: g.stop})
 }
 
 func (h *Host) openSnapshots(group int) (*snapshot.Store, error) {
@@ -140,7 +133,7 @@ func (g *Group) start(snapshots raft.SnapshotStore, founders []uint32) error {
 	g.trans = newTransport(h.innerTransport(g.number), g.lease, g.diskStalled,
 		h.options.HeartbeatTimeout, dropped, log, &h.dead)
 	g.trans.leaving = g.stop
-	g.trans.sendSnapshot = g.sendSnapshot
+	g.trans.sendSnapshot = g.files.SendSnapshot // not called for the meta group
 	g.trans.screenSpace = g.screenSpace
 	g.trans.beat = &h.beat
 	g.trans.unsynced = &g.unsynced

@@ -16,6 +16,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/gate"
+	"github.com/thronggrid/throng/shard/files"
 	"github.com/thronggrid/throng/shard/internal/raftnet"
 )
 
@@ -55,9 +56,9 @@ type Options struct {
 	// OnApplied, if set, is called after a replica has applied an entry, and before the entry's
 	// replies are sent. The replica waits for it. The simulation uses it to check invariants.
 	OnApplied func(AppliedEntry)
-	// Fetch, if set, reads what Host.OpenCopy returns on another node. Repairs from other
+	// Fetch, if set, reads what files.Node.OpenCopy returns on another node. Repairs from other
 	// replicas need it.
-	Fetch func(node uint32, want Want) io.Reader
+	Fetch func(node uint32, want files.Want) io.Reader
 	// MayLead, if set, reports whether this node may be a leader. If not, the node transfers its
 	// leadership. MayLead is called after winning an election and then once a second. A group's
 	// only voter leads regardless. MayLead must be safe for concurrent use.

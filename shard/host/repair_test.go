@@ -16,6 +16,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/shard/files"
 )
 
 // onePeriod is a cluster whose replicas have one closed period on disk.
@@ -48,8 +49,10 @@ func (r *onePeriod) lose(node uint32) {
 	r.must(r.disks[node].Remove(fmt.Sprintf("%s/%v.seg", historyDir, f.Info().Name)))
 	dir, _ := r.disks[node].OpenDir(historyDir)
 	r.must(errors.Join(dir.Sync(), dir.Close()))
-	_ = g.segments.Verify(f, func() error { return nil })
-	g.updateDamage()
+	_ = g.files.Store().Verify(f, func() error { return nil })
+	if len(r.hosts[node].Files().Gaps()[0]) == 0 {
+		r.t.Fatal("the lost file leaves no gap")
+	}
 }
 
 func withOnePeriod(t *testing.T, f func(*onePeriod)) {
@@ -99,22 +102,22 @@ func TestDropWaitsForADurableCopy(t *testing.T) {
 		leader, _ := r.leader()
 		r.lose(leader)
 		r.lose(r.a)
-		if r.hosts[r.b].CheckRedundant(0, r.a) == nil {
+		if r.hosts[r.b].Files().CheckRedundant(0, r.a) == nil {
 			t.Fatal("redundant before the repair")
 		}
 		r.hosts[r.a].Group(0).fsm.snapshotting.Store(true) // an earlier snapshot is still being written
-		r.must(r.hosts[r.a].Repair(0, nil))
+		r.must(r.hosts[r.a].Files().Repair(0, nil))
 		time.Sleep(5 * time.Second)
-		if r.hosts[r.b].CheckRedundant(0, r.a) == nil {
+		if r.hosts[r.b].Files().CheckRedundant(0, r.a) == nil {
 			t.Fatal("redundant before the repair is saved")
 		}
 		r.hosts[r.a].Group(0).fsm.snapshotting.Store(false)
-		r.until("a saved repair", func() bool { return r.hosts[r.b].CheckRedundant(0, r.a) == nil })
+		r.until("a saved repair", func() bool { return r.hosts[r.b].Files().CheckRedundant(0, r.a) == nil })
 		r.crash(r.a)
 		r.start(r.a)
 		time.Sleep(time.Second)
 		g := r.hosts[r.a].Group(0)
-		if g.segments.Verify(g.machine.Segments()[0], func() error { return nil }) != nil {
+		if g.files.Store().Verify(g.machine.Segments()[0], func() error { return nil }) != nil {
 			t.Error("the drop was allowed, but after a power cut the voter has no copy")
 		}
 	})
@@ -133,13 +136,12 @@ func TestHaltOnAGapInTheSnapshotEnds(t *testing.T) {
 			if !h.Group(0).halted.Load() {
 				return
 			}
-			if err := h.Repair(0, nil); !errors.Is(err, ErrNeedsRestart) {
+			if err := h.Files().Repair(0, nil); !errors.Is(err, files.ErrNeedsRestart) {
 				t.Fatal(err)
 			}
 			r.cut(r.a)
 			r.must(h.Restart(0))
 		}
-		t.Errorf("still halted after five repairs and restarts; damaged files: %d",
-			len(h.Group(0).segments.damagedOf(h.Group(0).machine.Segments())))
+		t.Errorf("still halted after five repairs and restarts; damage: %+v", h.Files().Damages())
 	})
 }

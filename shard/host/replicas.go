@@ -11,7 +11,6 @@ import (
 	"github.com/thronggrid/throng/durable/wal"
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/shard"
-	"github.com/thronggrid/throng/shard/internal/chans"
 )
 
 // SetTable installs a slot table if it is newer than the current one. Call it before starting the
@@ -117,7 +116,7 @@ func (h *Host) start(number int, founders []uint32) error {
 	slices.SortFunc(all, func(a, b *Group) int { return cmp.Compare(a.number, b.number) })
 	h.roster.Store(&all)
 	g.run()
-	chans.Wake(h.damageFound) // Damages has not listed what the replica found while it loaded
+	h.files.AskRepair() // Damages has not listed what the replica found while it loaded
 	return nil
 }
 
@@ -217,7 +216,7 @@ func (h *Host) erase(number int) error {
 	if err := log.Delete(); err != nil {
 		return fmt.Errorf("delete the log: %w", err)
 	}
-	if err := h.newSegmentStore(number, nil).Remove(); err != nil {
+	if err := h.files.Remove(number); err != nil {
 		return fmt.Errorf("delete the segments: %w", err)
 	}
 	return snapshot.Remove(h.options.FS, h.options.Dir, uint32(number))
@@ -239,7 +238,9 @@ func (h *Host) retire(groups []*Group) error {
 	for _, g := range groups {
 		g.checkFlights()
 		g.goroutines.wait()
-		g.awaitRepair()
+		if g.files != nil {
+			g.files.AwaitRepair()
+		}
 	}
 	for _, g := range groups {
 		for _, b := range g.pending.drain() { // batches that a fatal error left unapplied
@@ -255,7 +256,7 @@ func (h *Host) retire(groups []*Group) error {
 		<-g.led
 		if g.machine != nil {
 			g.machine.Close()
-			g.segments.Close()
+			g.files.Close()
 		}
 	}
 	return errors.Join(errs...)

@@ -13,9 +13,9 @@ import (
 	"github.com/thronggrid/throng/durable/segmentfile"
 	"github.com/thronggrid/throng/durable/swapfile"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/closed"
 	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/core/slot"
-	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/shard"
 )
 
@@ -89,12 +89,12 @@ func (k watchedSink) Write(b []byte) (int, error) {
 // gapFinder computes the digests of a backup's shards, and collects their gaps.
 type gapFinder struct {
 	scratch Scratch
-	gaps    []leaderboard.Gap
+	gaps    []closed.Gap
 }
 
 func (f *gapFinder) digestOf(r io.Reader) (uint64, error) {
 	c, err := f.scratch.ReadDigest(r, func(_ int, s *slot.Slot) {
-		for _, gap := range s.Boards().Gaps(nil) {
+		for _, gap := range s.Closed().Gaps(nil) {
 			if !slices.Contains(f.gaps, gap) { // a restore reads each shard twice
 				f.gaps = append(f.gaps, gap)
 			}

@@ -25,6 +25,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/gate"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/shard/files"
 )
 
 const (
@@ -222,8 +223,8 @@ func TestRenameGrowsTheHistoryByATenthAtMost(t *testing.T) {
 func TestOverdueRewritesAreBounded(t *testing.T) {
 	withAgedNode(t, func(n *agedNode) {
 		old, bytes := n.renameInHistory(700, 0)
-		n.pass(30*day, 4*replacedShare)
-		n.pass(outdatedSnapshotAge, 4)
+		n.pass(30*day, 4*files.ReplacedShare)
+		n.pass(files.OutdatedSnapshotAge, 4)
 		runtime.GC() // a running node collects garbage at least every two minutes
 		n.pass(0, 1)
 		n.checkPeak(bytes)
@@ -252,7 +253,7 @@ func TestReplacedFileGoesAfterAMissedCollection(t *testing.T) {
 			n.pass(2*day, 6) // the commands expire now, because that takes a snapshot too
 			n.missedTrims.Store(missed)
 			n.pass(5*day, 4)
-			n.pass(releaseEvery, 2)
+			n.pass(files.ReleaseEvery, 2)
 			if n.left(old) > 0 {
 				t.Errorf("the old file is left after %d missed collections", missed)
 			}
@@ -264,13 +265,13 @@ func TestFailingRewriteHoldsUpNoOther(t *testing.T) {
 	withAgedNode(t, func(n *agedNode) {
 		old, _ := n.renameInHistory(90, 30)
 		n.disk.refuseLarge.Store(true)
-		n.pass(30*day, 4*replacedShare)
-		n.pass(outdatedSnapshotAge, 4)
+		n.pass(30*day, 4*files.ReplacedShare)
+		n.pass(files.OutdatedSnapshotAge, 4)
 		if left := n.left(old); left != 1 {
 			t.Errorf("%d old files are left, want the one that fails", left)
 		}
 		n.disk.refuseLarge.Store(false)
-		n.pass(outdatedSnapshotAge, 4)
+		n.pass(files.OutdatedSnapshotAge, 4)
 		if left := n.left(old); left != 0 {
 			t.Errorf("the failed rewrite is not retried")
 		}
@@ -290,7 +291,7 @@ func TestRewritesLeaveRoomForPlayers(t *testing.T) {
 		defer n.space.Close()
 		n.restart()
 		n.pass(30*day, len(old))
-		n.pass(outdatedSnapshotAge, 4)
+		n.pass(files.OutdatedSnapshotAge, 4)
 		if left, peak := n.left(old), n.disk.peak.Load(); left != 1 || peak > bytes+room {
 			t.Errorf("%d old files are left, want the large one; the folder grew by %d bytes", left, peak-bytes)
 		}

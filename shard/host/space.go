@@ -163,17 +163,6 @@ func (g *Group) endArrival() {
 	}
 }
 
-// noteArrived counts received bytes of a snapshot or its segments.
-func (g *Group) noteArrived(bytes int) {
-	h := g.host
-	h.arrivals.mu.Lock()
-	defer h.arrivals.mu.Unlock()
-	if a := h.arrivals.byGroup[g.number]; a != nil {
-		a.at = h.clock.Micros()
-		a.promised = max(0, a.promised-int64(bytes))
-	}
-}
-
 // takeReplaced reports whether some bytes of a received snapshot only replace old data.
 func (g *Group) takeReplaced(bytes int) bool {
 	h := g.host
@@ -188,7 +177,7 @@ func (g *Group) takeReplaced(bytes int) bool {
 }
 
 // receivedFile writes the file of a snapshot from the leader. Like the replica's own snapshot, it
-// may use the reserve, but only for as much as it will free.
+// may use the reserve, but only for as much as it will free. It implements files.Arrival.
 type receivedFile struct {
 	g    *Group
 	file io.Writer
@@ -200,6 +189,18 @@ func (f receivedFile) Write(b []byte) (int, error) {
 	}
 	return f.g.host.options.Space.Reserve().Writer(f.file).Write(b)
 }
+
+func (f receivedFile) Count(bytes int) {
+	h := f.g.host
+	h.arrivals.mu.Lock()
+	defer h.arrivals.mu.Unlock()
+	if a := h.arrivals.byGroup[f.g.number]; a != nil {
+		a.at = h.clock.Micros()
+		a.promised = max(0, a.promised-int64(bytes))
+	}
+}
+
+func (f receivedFile) End() { f.g.endArrival() }
 
 // discardedBytesMin is the least data of abandoned moves that is worth a snapshot.
 const discardedBytesMin = 1 << 20
@@ -216,10 +217,10 @@ func (f *fsm) hasDiscarded() bool {
 
 // reclaim deletes the segments that a new snapshot has made unnecessary.
 func (g *Group) reclaim() {
-	if g.segments == nil {
+	if g.files == nil {
 		return
 	}
-	_ = g.collect()           // the next sweep tries again, and logs a failure
+	_ = g.files.Collect()     // the next sweep tries again, and logs a failure
 	if g.fsm.hasDiscarded() { // while the snapshot was written
 		g.fsm.askSnapshot()
 	}

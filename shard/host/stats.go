@@ -21,6 +21,7 @@ func (h *Host) Metrics(r *metrics.Registry) {
 	h.count.metrics(r)
 	h.dispatchers.metrics(r)
 	h.evictor.metrics(r)
+	h.files.Metrics(r)
 	h.db.Metrics(r)
 	for shard, g := range metrics.Each(r, groups) {
 		g.metrics(r, shard)

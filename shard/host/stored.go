@@ -7,8 +7,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/thronggrid/throng/grid/leaderboard"
-	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/core/closed"
 )
 
 // Stored is the newest snapshot of a replica that is not running. Editing it changes no log entry:
@@ -30,7 +29,7 @@ func (h *Host) OpenStored(number int) (*Stored, error) {
 		return nil, err
 	}
 	g := &Group{host: h, number: number, snapshots: snapshots, stop: h.stop}
-	g.openMachine()
+	g.openMachine(0)
 	g.fsm = newFSM(g)
 	s := &Stored{g, metas[0]}
 	_, data, err := snapshots.Open(s.meta.ID)
@@ -38,7 +37,7 @@ func (h *Host) OpenStored(number int) (*Stored, error) {
 		err = cmp.Or(g.fsm.Restore(data), data.Close())
 	}
 	if err == nil {
-		err = g.suspendDamaged(g.machine, 0, func() error { return nil })
+		err = g.files.SuspendDamaged(g.machine, 0, func() error { return nil })
 	}
 	if err != nil {
 		s.Close()
@@ -48,9 +47,9 @@ func (h *Host) OpenStored(number int) (*Stored, error) {
 }
 
 // Gaps returns the periods whose files are damaged or missing.
-func (s *Stored) Gaps() (all []leaderboard.Gap) {
+func (s *Stored) Gaps() (all []closed.Gap) {
 	for _, gap := range s.g.machine.Gaps() {
-		if s.g.segments.IsDamaged(gap.File.Name) { // otherwise, the next start ends the gap
+		if s.g.files.Store().IsDamaged(gap.File.Name) { // otherwise, the next start ends the gap
 			all = append(all, gap)
 		}
 	}
@@ -65,19 +64,9 @@ func (s *Stored) Nodes() (nodes []uint32) {
 	return nodes
 }
 
-// PutBack is like Host.PutBack.
-func (s *Stored) PutBack(id leaderboard.PeriodID, encoded io.Reader, acceptOlder bool) error {
-	r, err := s.g.machine.BeginRepair(id)
-	if err != nil {
-		return err
-	}
-	d := pack.NewDecoder(encoded)
-	d.Segments = s.g.segments
-	if err := r.UseCopy(d, acceptOlder, func() error { return nil }); err != nil {
-		return err
-	}
-	r.AcceptNewer() // the log has the rest, and repeating a change of a closed period does no harm
-	if err := s.g.machine.CommitRepair(r); err != nil {
+// PutBack is like files.Node.PutBack.
+func (s *Stored) PutBack(id closed.ID, encoded io.Reader, acceptOlder bool) error {
+	if err := s.g.files.PutBackOffline(id, encoded, acceptOlder); err != nil {
 		return err
 	}
 	return s.save()
@@ -94,7 +83,7 @@ func (s *Stored) CheckAbandon() error {
 }
 
 // Abandon deletes a closed period.
-func (s *Stored) Abandon(id leaderboard.PeriodID) error {
+func (s *Stored) Abandon(id closed.ID) error {
 	if err := s.CheckAbandon(); err != nil {
 		return err
 	}
@@ -105,7 +94,7 @@ func (s *Stored) Abandon(id leaderboard.PeriodID) error {
 // save replaces the snapshot with the edited state.
 func (s *Stored) save() error {
 	m := s.meta
-	store := snapshotStore{s.g.snapshots, s.g}
+	store := s.g.files.SnapshotStore()
 	sink, err := store.Create(m.Version, m.Index, m.Term, m.Configuration,
 		m.ConfigurationIndex, nil)
 	if err != nil {
@@ -117,5 +106,5 @@ func (s *Stored) save() error {
 // Close frees the state.
 func (s *Stored) Close() {
 	s.g.machine.Close()
-	s.g.segments.Close()
+	s.g.files.Close()
 }

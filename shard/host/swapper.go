@@ -32,9 +32,7 @@ func (h *Host) swapIdle() {
 					continue
 				}
 			}
-			g.findGaps()
-			_ = g.checkRepairsSaved(g.segments.newest()) // a repair's request may have been ignored
-			err := g.maintainSegments()
+			err := g.files.Sweep()
 			if err != nil && !chans.Closed(g.stop) {
 				h.options.Logger.Warn("failed to maintain the files of closed periods; will retry",
 					"shard", g.number, "error", err)

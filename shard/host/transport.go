@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/shard/files"
 )
 
 var (
@@ -50,7 +51,7 @@ type transport struct {
 	unsynced     *unsynced
 	// sendSnapshot sends a shard's snapshot with its segments.
 	sendSnapshot func(
-		raft.ServerID, raft.InstallSnapshotRequest, *snapshotReader, snapshotSend) error
+		uint32, raft.InstallSnapshotRequest, *files.SnapshotReader, files.SnapshotSend) error
 	// applied, if set, returns the last index that Raft has applied.
 	applied func() uint64
 	// screenSpace, if set, rejects requests for which the disk has no room.
@@ -283,9 +284,6 @@ func (t *transport) answered(id raft.ServerID, args *raft.AppendEntriesRequest,
 	t.lease.answered(id, args.Term, sent, stored)
 }
 
-// snapshotSend passes a snapshot to the wrapped transport.
-type snapshotSend = func(*raft.InstallSnapshotRequest, io.Reader) (accepted bool, _ error)
-
 // InstallSnapshot sends a snapshot, unless this node must no longer act as leader.
 func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 	args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
@@ -296,8 +294,8 @@ func (t *transport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress,
 		err = t.Transport.InstallSnapshot(id, target, args, resp, data)
 		return resp.Success, err
 	}
-	if snapshot, is := data.(*snapshotReader); is {
-		return t.sendSnapshot(id, *args, snapshot, send)
+	if snapshot, is := data.(*files.SnapshotReader); is {
+		return t.sendSnapshot(nodeOf(id), *args, snapshot, send)
 	}
 	_, err := send(args, data)
 	return err

@@ -137,9 +137,9 @@ func (c *converter) part(r *backup.Reader) error {
 }
 
 func (c *converter) slot(number int, s *slot.Slot) {
-	if gaps := s.Boards().Gaps(nil); len(gaps) > 0 {
+	if gaps := s.Closed().Gaps(nil); len(gaps) > 0 {
 		c.err = cmp.Or(c.err, refusedf("%v is damaged: restore or abandon it with "+
-			"'throng admin period', and export again", gaps[0].PeriodID))
+			"'throng admin period', and export again", slot.Describe(gaps[0].ID)))
 		return
 	}
 	s.State(&account.Feature).(*account.Accounts).

@@ -15,6 +15,8 @@ var broken = []struct {
 }{
 	{"layers", one("grid/board/a.go", "package board\n\nimport _ \"github.com/thronggrid/throng/shard/host\""),
 		"grid may not import shard/host: declare"},
+	{"layers", one("shard/a.go", "package shard\n\nimport _ \"github.com/thronggrid/throng/grid/leaderboard\""),
+		"shard may not import grid/leaderboard: use"},
 	{"layers", one("bench/a.go", "package bench\n\nimport _ \"github.com/thronggrid/throng/netio\""),
 		"bench may not import netio: declare"},
 	{"layers", one("durable/wal/a_test.go", "package wal\n\nimport _ \"github.com/thronggrid/throng/shard\""),

@@ -35,6 +35,10 @@ func checkLayers(t *tree) []finding {
 				out = append(out, finding{t.at(imp), "only tests may import " + to})
 				continue
 			}
+			if folder == "shard" && !s.isTest() && isWithin(to, "grid/leaderboard") {
+				out = append(out, finding{t.at(imp), "shard may not import " + to + ": use grid/core/closed"})
+				continue
+			}
 			if !ok || mayImport(folder, to) ||
 				testSupport.MatchString(to) && s.isTest() || testSupport.MatchString(s.path) ||
 				s.path == "shard/internal/sim/edge_test.go" { // runs the real edge on simulated nodes
@@ -49,9 +53,11 @@ func checkLayers(t *tree) []finding {
 }
 
 func mayImport(folder, to string) bool {
-	within := func(inner string) bool { return to == inner || strings.HasPrefix(to, inner+"/") }
+	within := func(inner string) bool { return isWithin(to, inner) }
 	return within(folder) || slices.ContainsFunc(layers[folder], within)
 }
+
+func isWithin(path, folder string) bool { return path == folder || strings.HasPrefix(path, folder+"/") }
 
 func importPath(imp *ast.ImportSpec) string {
 	p, _ := strconv.Unquote(imp.Path.Value)

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/thronggrid/throng/grid/core/closed"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/netio/admin/period"
@@ -20,7 +21,7 @@ var _ period.Store = periodStore{}
 
 // gapsReport lists the periods that this node cannot read.
 func (n *Node) gapsReport() (all []period.Gap) {
-	for shard, gaps := range n.core.Shards.Gaps() {
+	for shard, gaps := range n.core.Shards.Files().Gaps() {
 		for _, g := range gaps {
 			all = append(all, period.NewGap(shard, g))
 		}
@@ -37,7 +38,7 @@ type periodCopy struct {
 func (n *Node) copiesReport(gaps []period.Gap) []periodCopy {
 	copies := make([]periodCopy, len(gaps))
 	for i, g := range gaps {
-		copies[i].Intact, copies[i].Current = n.core.Shards.HasPeriod(g.Shard, g.ID())
+		copies[i].Intact, copies[i].Current = n.core.Shards.HasPeriod(g.Shard, closed.ID(g.ID()))
 	}
 	return copies
 }
@@ -105,13 +106,13 @@ func (s periodStore) PutBack(
 	}
 	switch {
 	case from != nil:
-		return shards.PutBack(g.Shard, g.ID(), from, acceptOlder)
+		return shards.Files().PutBack(g.Shard, closed.ID(g.ID()), from, acceptOlder)
 	case s.database == nil:
 		return fault.New(fault.FailedPrecondition, "there are no checkpoints without a database")
 	}
 	// Like an upload, a large period may take longer than a request.
 	ctx = context.WithoutCancel(ctx)
-	return shards.PutBackFromCheckpoint(ctx, s.database, g.Shard, g.ID(), acceptOlder)
+	return shards.PutBackFromCheckpoint(ctx, s.database, g.Shard, closed.ID(g.ID()), acceptOlder)
 }
 
 // CheckAbandon implements period.Store. A running node abandons a period on all replicas.

@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/durable/backup/schedule"
 	"github.com/thronggrid/throng/durable/backup/store"
+	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/netio/admin"
 	"github.com/thronggrid/throng/shard/cluster"
 	"github.com/thronggrid/throng/shard/host"
@@ -68,7 +69,7 @@ func (n *Node) verifyBackup(from io.Reader, name string) (gaps []string, err err
 	}
 	sum, err := host.VerifyBackup(r, n.core.Shards.Scratch("backup"))
 	for _, gap := range sum.Gaps {
-		gaps = append(gaps, gap.PeriodID.String())
+		gaps = append(gaps, slot.Describe(gap.ID))
 	}
 	return gaps, err
 }

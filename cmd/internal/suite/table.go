@@ -57,7 +57,7 @@ var gate = []suite{{
 	parts: []part{{
 		mode: raced,
 		packages: list(`
-			netio shard/host shard/cluster shard/forward shard/router shard/peer/...
+			netio shard/host shard/files shard/cluster shard/forward shard/router shard/peer/...
 			shard/accountcache shard/assembly shard/internal/raftnet shard/internal/migrate
 			durable/wal durable/snapshot netio/internal/... grid/record/commit`),
 	}, {

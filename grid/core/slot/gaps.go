@@ -1,17 +1,20 @@
 package slot
 
-import "github.com/thronggrid/throng/grid/leaderboard"
+import (
+	"github.com/thronggrid/throng/grid/core/closed"
+	"github.com/thronggrid/throng/grid/leaderboard"
+)
 
-// Boards returns the slot's leaderboards. To change what they encode outside a command, as a repair
-// does, use EditBoards.
-func (s *Slot) Boards() *leaderboard.Boards {
-	return s.State(&leaderboard.Feature).(*leaderboard.Boards)
-}
+// Only leaderboards have closed objects. This file is the one place that tells a replica so.
 
-// EditBoards calls edit outside a command, which reports whether it has changed the leaderboards.
-// It needs the same exclusive access as Apply.
-func (s *Slot) EditBoards(edit func(*leaderboard.Boards) bool) bool {
-	if !edit(s.Boards()) {
+// Closed returns the slot's closed objects. To change what they encode outside a command, as a
+// repair does, use EditClosed.
+func (s *Slot) Closed() closed.State { return s.State(&leaderboard.Feature).(*leaderboard.Boards) }
+
+// EditClosed calls edit outside a command, which reports whether it has changed the state. It needs
+// the same exclusive access as Apply.
+func (s *Slot) EditClosed(edit func(closed.State) bool) bool {
+	if !edit(s.Closed()) {
 		return false
 	}
 	// The logical time has not moved, so the next clone would keep its version.
@@ -19,3 +22,7 @@ func (s *Slot) EditBoards(edit func(*leaderboard.Boards) bool) bool {
 	s.touch(leaderboard.Feature.Kinds)
 	return true
 }
+
+// Describe names a closed object for an operator. Checkpoints and backup stores list their gaps by
+// this text, so it must not change.
+func Describe(id closed.ID) string { return leaderboard.PeriodID(id).String() }

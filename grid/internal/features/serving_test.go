@@ -13,7 +13,7 @@ var replayFiles = strings.Fields(`
 	grid/authoritative/limits.go grid/directory/limits.go grid/script/job/limits.go
 	grid/chat/expire.go grid/core/slot/outbox.go grid/core/slot/requests.go grid/leaderboard/cron/cron.go
 	grid/wallet/rule.go
-	shard/meta/ shard/machine.go shard/digest.go shard/snapshot.go shard/host/damage.go shard/host/sealing.go`)
+	shard/meta/ shard/machine.go shard/digest.go shard/snapshot.go shard/files/damage.go shard/files/sealing.go`)
 
 // TestOldLevelsAreOnlyReplayed checks that no code serves below the last release's level. A node migrates such data
 // first, so only the replay of logs and the readers of stored data can meet those levels.

@@ -17,6 +17,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/thronggrid/throng/grid/core/closed"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard"
 )
@@ -25,7 +26,7 @@ import (
 type Store interface {
 	// Gaps returns the damaged periods in order. Stripes of one period are separate gaps.
 	Gaps(context.Context) ([]Gap, error)
-	// PutBack ends a gap with an encoded leaderboard.Copy, or with the copy in the checkpoint if
+	// PutBack ends a gap with an encoded closed.Copy, or with the copy in the checkpoint if
 	// from is nil.
 	PutBack(ctx context.Context, g Gap, from io.Reader, acceptOlder bool) error
 	// CheckAbandon returns an error if the store cannot abandon a gap at present.
@@ -47,9 +48,10 @@ type Gap struct {
 }
 
 // NewGap describes a replica's gap. The lists of nodes are empty.
-func NewGap(shard int, g leaderboard.Gap) Gap {
+func NewGap(shard int, g closed.Gap) Gap {
+	id := leaderboard.PeriodID(g.ID)
 	return Gap{
-		Board: g.Board(), End: time.Unix(g.End, 0).UTC(), Key: hex.EncodeToString([]byte(g.Key)),
+		Board: id.Board(), End: time.Unix(id.End, 0).UTC(), Key: hex.EncodeToString([]byte(id.Key)),
 		Records: g.Records, Shard: shard, File: g.File.Name.String() + ".seg",
 		Damaged: []uint32{}, Intact: []uint32{}, Unavailable: []uint32{},
 	}
@@ -109,7 +111,7 @@ type RestoreRequest struct {
 	IgnoreUnavailable bool `json:"ignore_unavailable,omitempty" audit:"detail"`
 }
 
-// Restore ends one gap with an encoded leaderboard.Copy.
+// Restore ends one gap with an encoded closed.Copy.
 func Restore(ctx context.Context, s Store, q *RestoreRequest, from io.Reader) (Gap, error) {
 	stripes, err := q.find(ctx, s)
 	if err != nil {
@@ -127,11 +129,11 @@ func Restore(ctx context.Context, s Store, q *RestoreRequest, from io.Reader) (G
 	notLost := g.checkLost(q.IgnoreUnavailable)
 	err = s.PutBack(ctx, g, from, q.AcceptOlder && notLost == nil)
 	switch {
-	case errors.Is(err, leaderboard.ErrNoGap):
+	case errors.Is(err, closed.ErrNoGap):
 		return g, notDamaged(g.ID())
-	case errors.Is(err, leaderboard.ErrOlderCopy) && q.AcceptOlder:
+	case errors.Is(err, closed.ErrOlderCopy) && q.AcceptOlder:
 		return g, notLost
-	case errors.Is(err, leaderboard.ErrOlderCopy):
+	case errors.Is(err, closed.ErrOlderCopy):
 		return g, fault.New(fault.FailedPrecondition, "this copy of %v is older than the damaged "+
 			"file, so it may undo deletions of players, renames and corrections: use a "+
 			"later backup, or add --accept-older", g.ID())

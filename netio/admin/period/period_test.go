@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/grid/core/closed"
 )
 
 // fakeStore has only copies that are older than the damaged files.
@@ -21,7 +21,7 @@ func (s *fakeStore) Gaps(context.Context) ([]Gap, error) { return slices.Clone(s
 
 func (s *fakeStore) PutBack(_ context.Context, g Gap, _ io.Reader, acceptOlder bool) error {
 	if !acceptOlder {
-		return leaderboard.ErrOlderCopy
+		return closed.ErrOlderCopy
 	}
 	s.ended = append(s.ended, g.Key)
 	return nil

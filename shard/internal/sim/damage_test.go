@@ -17,6 +17,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/bulk"
 	gridcall "github.com/thronggrid/throng/grid/core/call"
+	"github.com/thronggrid/throng/grid/core/closed"
 	"github.com/thronggrid/throng/grid/core/metrics"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/fault"
@@ -29,7 +30,7 @@ import (
 // repairedWithin allows for the sweep that finds a missing file, and for the longest pause between two repairs.
 const repairedWithin = 2*sweepEvery + settleWithin
 
-func oldPeriod(end int64) leaderboard.PeriodID { return leaderboard.PeriodID{Key: oldBoard, End: end} }
+func oldPeriod(end int64) closed.ID { return closed.ID{Key: oldBoard, End: end} }
 
 // replicas returns the running nodes that have a replica of the history.
 func (p *oldPeriods) replicas() (all []*node) {
@@ -155,8 +156,8 @@ func (p *oldPeriods) playOn(through *node) {
 func (p *oldPeriods) awaitRepairs() {
 	p.await(repairedWithin, func() string {
 		for _, n := range p.nodes {
-			if at, _ := n.running(); at != nil && len(at.Shards.Damages()) > 0 {
-				return fmt.Sprintf("the history is not repaired on node %d: %+v", n.index, at.Shards.Damages())
+			if at, _ := n.running(); at != nil && len(at.Shards.Files().Damages()) > 0 {
+				return fmt.Sprintf("the history is not repaired on node %d: %+v", n.index, at.Shards.Files().Damages())
 			}
 		}
 		return ""
@@ -331,7 +332,7 @@ func TestLaggingFollowerGetsOnlyMissingFiles(t *testing.T) {
 }
 
 // backedUp takes a backup, and returns its gaps and its encoded copy of a period, if it has one.
-func (p *oldPeriods) backedUp(end int64) (gaps []leaderboard.Gap, encoded []byte) {
+func (p *oldPeriods) backedUp(end int64) (gaps []closed.Gap, encoded []byte) {
 	at, _ := p.nodes[0].running()
 	var file, out bytes.Buffer
 	if at == nil {
@@ -344,8 +345,8 @@ func (p *oldPeriods) backedUp(end int64) (gaps []leaderboard.Gap, encoded []byte
 		r, err = backup.NewReader(&file, "backup")
 	}
 	each := func(_ int, s *slot.Slot) {
-		gaps = s.Boards().Gaps(gaps)
-		if c := s.Boards().Copy(oldPeriod(end), s.Stamp(), time.Now().Unix()); c != nil {
+		gaps = s.Closed().Gaps(gaps)
+		if c := s.Closed().Copy(oldPeriod(end), s.Stamp(), time.Now().Unix()); c != nil {
 			e := pack.NewEncoder(&out)
 			c.Encode(e)
 			_ = e.Flush() // the buffer cannot fail
@@ -373,7 +374,7 @@ func TestPeriodsWithoutACopy(t *testing.T) {
 			p.spoil(n, abandoned)
 		}
 		gaps, _ := p.backedUp(0)
-		p.failIf(len(gaps) != 2 || gaps[0].End != abandoned, "the backup names the gaps %v", gaps)
+		p.failIf(len(gaps) != 2 || gaps[0].ID.End != abandoned, "the backup names the gaps %v", gaps)
 
 		p.deletePlayer(2)
 		blackout(p.world, nil, 0, nil) // the log has a deletion that needs the files
@@ -401,12 +402,12 @@ func TestPeriodsWithoutACopy(t *testing.T) {
 		})
 
 		p.whileServing(p.nodes[0], func(at *assembly.Node) {
-			err := at.Shards.PutBack(0, oldPeriod(restored), bytes.NewReader(encoded), false)
+			err := at.Shards.Files().PutBack(0, oldPeriod(restored), bytes.NewReader(encoded), false)
 			p.failIf(err != nil, "put the history back: %v", err)
 		})
 		p.restart(p.nodes[0])
 		p.retry("abandon a period", func(ctx context.Context, calls grid.Calls) error {
-			return leaderboard.Abandon(ctx, calls, oldPeriod(abandoned))
+			return leaderboard.Abandon(ctx, calls, leaderboard.PeriodID(oldPeriod(abandoned)))
 		})
 		p.ends = p.ends[1:]
 		p.awaitRepairs()

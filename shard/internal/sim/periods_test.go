@@ -176,8 +176,8 @@ func (p *oldPeriods) files(n *node, shard int) (fs vfs.FS, paths []string) {
 func (p *oldPeriods) failOnDamage() {
 	for until := time.Now().Add(2 * sweepEvery); time.Now().Before(until); time.Sleep(100 * time.Millisecond) {
 		for _, n := range p.nodes {
-			if at, _ := n.running(); at != nil && len(at.Shards.Damages()) > 0 {
-				p.failIf(true, "node %d: %v", n.index, at.Shards.Damages())
+			if at, _ := n.running(); at != nil && len(at.Shards.Files().Damages()) > 0 {
+				p.failIf(true, "node %d: %v", n.index, at.Shards.Files().Damages())
 				return
 			}
 		}

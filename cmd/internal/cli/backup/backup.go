@@ -23,6 +23,7 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/node/offline"
 	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/durable/disk"
+	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/netio/admin"
 )
 
@@ -237,7 +238,8 @@ func printBackup(stdout io.Writer, output, file string, sum *backup.Summary) err
 		out.Parts = append(out.Parts, row)
 	}
 	for _, g := range sum.Gaps {
-		out.Gaps = append(out.Gaps, gapJSON{g.Board(), time.Unix(g.End, 0).UTC(), g.Records})
+		id := leaderboard.PeriodID(g.ID)
+		out.Gaps = append(out.Gaps, gapJSON{id.Board(), time.Unix(id.End, 0).UTC(), g.Records})
 	}
 	if output == "json" {
 		return cli.PrintJSON(stdout, out)
@@ -252,7 +254,7 @@ func printBackup(stdout io.Writer, output, file string, sum *backup.Summary) err
 	}
 	for _, g := range sum.Gaps {
 		fmt.Fprintf(t, "missing: %v, with %s, was damaged; see 'throng admin period'\n",
-			g.PeriodID, cli.Plural(g.Records, "record"))
+			leaderboard.PeriodID(g.ID), cli.Plural(g.Records, "record"))
 	}
 	return t.Flush()
 }

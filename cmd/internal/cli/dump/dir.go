@@ -14,8 +14,8 @@ import (
 	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/durable/snapshot"
 	"github.com/thronggrid/throng/durable/wal"
+	"github.com/thronggrid/throng/grid/core/closed"
 	"github.com/thronggrid/throng/grid/core/slot"
-	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/shard"
 )
 
@@ -165,13 +165,13 @@ func (d *dumper) snapshotLine(path string, newest map[uint32]uint64) error {
 	d.checkName(path, f)
 	d.bar.Begin("reading", f.Meta.Size)
 	var all slot.Sizes
-	var gaps []leaderboard.Gap
+	var gaps []closed.Gap
 	segments := d.segmentsOf(path, f.Group)
 	defer segments.Close()
 	content, err := shard.ReadDigest(d.bar.Reader(f), segments, func(_ int, s *slot.Slot) {
 		z := s.Sizes()
 		all.Add(&z)
-		gaps = s.Boards().Gaps(gaps)
+		gaps = s.Closed().Gaps(gaps)
 	})
 	var digest any = hexOf(content.Digest)
 	if err != nil {
@@ -186,7 +186,7 @@ func (d *dumper) snapshotLine(path string, newest map[uint32]uint64) error {
 		{"holds", holdingsOf(&all)}})
 	d.gaps(uint64(f.Group), gaps)
 	for _, g := range gaps {
-		d.damaged(fmt.Errorf("the file of %v; see 'throng admin period'", g.PeriodID))
+		d.damaged(fmt.Errorf("the file of %v; see 'throng admin period'", slot.Describe(g.ID)))
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/closed"
 	"github.com/thronggrid/throng/grid/core/segment"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/leaderboard"
@@ -55,12 +56,12 @@ func (d *dumper) state(
 	r io.Reader, segments segment.Store, number uint64, list bool,
 ) (shard.Content, *slot.Sizes, error) {
 	var all slot.Sizes
-	var gaps []leaderboard.Gap
+	var gaps []closed.Gap
 	slots := d.list("slot")
 	content, err := shard.ReadDigest(r, segments, func(n int, s *slot.Slot) {
 		z := s.Sizes()
 		all.Add(&z)
-		gaps = s.Boards().Gaps(gaps)
+		gaps = s.Closed().Gaps(gaps)
 		if d.slot >= 0 && n != d.slot || !list || !slots.next() {
 			return
 		}
@@ -80,10 +81,11 @@ func (d *dumper) state(
 }
 
 // gaps lists the periods that a shard's state is missing because their files were damaged.
-func (d *dumper) gaps(shard uint64, all []leaderboard.Gap) {
+func (d *dumper) gaps(shard uint64, all []closed.Gap) {
 	for _, g := range all {
-		d.row("missing_period", []field{{"shard", shard}, {"board", g.Board()},
-			{"end", time.Unix(g.End, 0).UTC()}, {"missing_records", g.Records}})
+		id := leaderboard.PeriodID(g.ID)
+		d.row("missing_period", []field{{"shard", shard}, {"board", id.Board()},
+			{"end", time.Unix(id.End, 0).UTC()}, {"missing_records", g.Records}})
 	}
 }
 

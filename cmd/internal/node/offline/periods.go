@@ -19,6 +19,7 @@ import (
 	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/durable/disk"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/core/closed"
 	"github.com/thronggrid/throng/netio/admin/period"
 	"github.com/thronggrid/throng/shard/cluster"
 	"github.com/thronggrid/throng/shard/host"
@@ -146,7 +147,7 @@ func (p *Periods) PutBack(_ context.Context, g period.Gap, from io.Reader, accep
 	if from == nil {
 		return errors.New("only a running node can read the checkpoint")
 	}
-	return p.shardOf(g).PutBack(g.ID(), from, acceptOlder)
+	return p.shardOf(g).PutBack(closed.ID(g.ID()), from, acceptOlder)
 }
 
 // CheckAbandon implements period.Store.
@@ -154,7 +155,7 @@ func (p *Periods) CheckAbandon(g period.Gap) error { return p.shardOf(g).CheckAb
 
 // Abandon implements period.Store.
 func (p *Periods) Abandon(_ context.Context, g period.Gap) error {
-	return p.shardOf(g).Abandon(g.ID())
+	return p.shardOf(g).Abandon(closed.ID(g.ID()))
 }
 
 // Close releases the directory.

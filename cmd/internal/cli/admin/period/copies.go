@@ -13,9 +13,10 @@ import (
 	"github.com/thronggrid/throng/cmd/internal/datadir"
 	"github.com/thronggrid/throng/durable/backup"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/core/closed"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/leaderboard"
-	"github.com/thronggrid/throng/shard/host"
+	"github.com/thronggrid/throng/shard/files"
 )
 
 // copies extracts periods from a backup into a temporary file. A period may not fit in memory, and
@@ -37,7 +38,7 @@ func (c *copies) want(id leaderboard.PeriodID) {
 	c.wanted[at] = append(c.wanted[at], id)
 }
 
-// get returns an encoded leaderboard.Copy, or nil if the backup does not have the period.
+// get returns an encoded closed.Copy, or nil if the backup does not have the period.
 func (c *copies) get(id leaderboard.PeriodID) *io.SectionReader { return c.found[id] }
 
 func (c *copies) read(cmd *cobra.Command, source string) (err error) {
@@ -79,8 +80,8 @@ func (c *copies) readShard(r *backup.Reader) error {
 }
 
 func (c *copies) add(s *slot.Slot, id leaderboard.PeriodID, made int64) error {
-	err := host.WritePeriod(c.file, s, id, made)
-	if errors.Is(err, host.ErrNoPeriod) {
+	err := files.WritePeriod(c.file, s, closed.ID(id), made)
+	if errors.Is(err, files.ErrNoPeriod) {
 		return nil
 	}
 	if err != nil {

@@ -1,4 +1,4 @@
-package host
+package files
 
 import (
 	"errors"
@@ -27,39 +27,39 @@ var errOfferEnded = errors.New("the source no longer offers the files")
 
 // TakeOffer starts or continues to get the files of slots that will move to this node's replica. It
 // does not block.
-func (h *Host) TakeOffer(o *shard.FileOffer) shard.FileStatus {
-	g := h.Group(o.To)
-	if g == nil || g.machine == nil || !h.isReadyFor(o) {
+func (n *Node) TakeOffer(o *shard.FileOffer) shard.FileStatus {
+	r := n.options.Replica(o.To)
+	if r == nil || !n.isReadyFor(o) {
 		return shard.FileStatus{}
 	}
 	if o.OnlyKeep {
-		g.keepOnly(o.Slots)
+		r.keepOnly(o.Slots)
 		return shard.FileStatus{Known: true}
 	}
-	t := g.held.transfer(o.ID)
+	t := r.held.transfer(o.ID)
 	if t == nil && len(o.Slots) == 0 {
 		return shard.FileStatus{}
 	}
 	if t == nil {
-		t = g.beginTransfer(o)
+		t = r.beginTransfer(o)
 	}
 	status := t.grant(o.Grant)
 	if status.Err != nil {
-		g.held.forget(t) // the next attempt starts again, even in the same epoch
+		r.held.forget(t) // the next attempt starts again, even in the same epoch
 	}
 	if status.Complete && t.hasDamage() {
-		g.held.forget(t)
+		r.held.forget(t)
 		return shard.FileStatus{} // the source lists the files again
 	}
-	isUndecoded := func(x shard.SlotFiles) bool { return !g.machine.HasDecoded(x.Move) }
+	isUndecoded := func(x shard.SlotFiles) bool { return !r.machine.HasDecoded(x.Move) }
 	status.Decoded = status.Complete && !slices.ContainsFunc(t.offer.Slots, isUndecoded)
 	return status
 }
 
 // isReadyFor reports whether this node knows of the offer's moves. Otherwise a sweep would free
 // their files, or a late offer would end the transfer of a newer attempt.
-func (h *Host) isReadyFor(o *shard.FileOffer) bool {
-	table := h.table.Load()
+func (n *Node) isReadyFor(o *shard.FileOffer) bool {
+	table := n.options.Table()
 	if table == nil {
 		return false
 	}
@@ -74,10 +74,10 @@ func (h *Host) isReadyFor(o *shard.FileOffer) bool {
 
 // transfer gets the files of one offer, on a goroutine of its own.
 type transfer struct {
-	g     *Group
-	offer shard.FileOffer
-	wake  chan struct{} // signals a change of the fields below
-	pause func() error
+	replica *Replica
+	offer   shard.FileOffer
+	wake    chan struct{} // signals a change of the fields below
+	pause   func() error
 
 	mu      sync.Mutex
 	status  shard.FileStatus
@@ -91,17 +91,17 @@ type wantedFile struct {
 	slot grid.Slot
 }
 
-func (g *Group) beginTransfer(o *shard.FileOffer) *transfer {
-	t := &transfer{g: g, offer: *o, wake: make(chan struct{}, 1), pause: g.pacer()}
+func (r *Replica) beginTransfer(o *shard.FileOffer) *transfer {
+	t := &transfer{replica: r, offer: *o, wake: make(chan struct{}, 1), pause: r.group.Pacer()}
 	t.status = shard.FileStatus{Known: true, ErrSlot: o.Slots[0].Slot}
 	var wanted []wantedFile
 	for _, x := range o.Slots {
-		for _, f := range g.hold(x, t) {
+		for _, f := range r.hold(x, t) {
 			wanted = append(wanted, wantedFile{f, x.Slot})
 			t.status.Left += f.Info().Size
 		}
 	}
-	isStarted := g.goroutines.start(func() { t.finish(t.run(wanted)) })
+	isStarted := r.group.Go(func() { t.finish(t.run(wanted)) })
 	if !isStarted {
 		t.finish(errStopping)
 	}
@@ -125,7 +125,7 @@ func (t *transfer) grant(bytes int64) shard.FileStatus {
 func (t *transfer) hasDamage() bool {
 	for _, x := range t.offer.Slots {
 		for _, f := range x.Files {
-			if t.g.segments.NeedsContent(f.Name) {
+			if t.replica.segments.NeedsContent(f.Name) {
 				return true
 			}
 		}
@@ -171,7 +171,7 @@ func (t *transfer) run(wanted []wantedFile) error {
 	t.sealSource()
 	var missing []wantedFile
 	for _, f := range wanted {
-		if t.g.findOnNode(f.File, t.step) {
+		if t.replica.findOnNode(f.File, t.step) {
 			t.noteArrived(f)
 			continue
 		}
@@ -184,14 +184,14 @@ func (t *transfer) run(wanted []wantedFile) error {
 		return err
 	}
 	// Sync before the status is complete: the source may then move the slot and delete its files.
-	return t.g.segments.SyncDirs()
+	return t.replica.segments.SyncDirs()
 }
 
 // sealSource lets this node's replica of the source shard write the periods that it still has in
 // memory. They usually become the files that are offered, so nothing has to be sent.
 func (t *transfer) sealSource() {
-	source := t.g.host.Group(t.offer.From)
-	if source == nil || source.machine == nil {
+	source := t.replica.node.options.Replica(t.offer.From)
+	if source == nil {
 		return
 	}
 	for _, x := range t.offer.Slots {
@@ -211,14 +211,14 @@ func (t *transfer) fetchAll(missing []wantedFile) error {
 	for _, f := range missing {
 		bytes += f.Info().Size
 	}
-	if err := t.g.host.Room().Check(bytes); err != nil {
+	if err := t.replica.node.options.Room().Check(bytes); err != nil {
 		return err
 	}
 	t.update(func(s *shard.FileStatus) { s.Fetching = len(missing) > 0 })
 	for _, f := range missing {
 		err := t.fetch(f.Info().Name)
 		if disk.IsFull(err) {
-			t.g.held.release(t) // background work must not keep a disk at its limit
+			t.replica.held.release(t) // background work must not keep a disk at its limit
 			return err
 		}
 		if err != nil {
@@ -234,12 +234,12 @@ func (t *transfer) fetchAll(missing []wantedFile) error {
 func (t *transfer) fetch(name segment.Name) error {
 	var failures []error
 	for _, node := range t.offer.Sources {
-		if !t.g.segments.NeedsContent(name) {
+		if !t.replica.segments.NeedsContent(name) {
 			return nil // two periods can have the same file, and a repair may have fetched it
 		}
 		want := Want{Group: t.offer.From, Kind: wantFile, Names: name[:]}
-		from := grantedReader{t, t.g.fetch(node, want, &t.g.host.count.movedFileBytes)}
-		err := t.g.receiveFile(name, from)
+		from := t.replica.fetch(node, want, &t.replica.node.movedFileBytes)
+		err := t.replica.receiveFile(name, grantedReader{t, from})
 		if err == nil || disk.IsFull(err) || errors.Is(err, errOfferEnded) {
 			return err
 		}
@@ -273,16 +273,16 @@ func (t *transfer) awaitCredit() (int64, error) {
 		credit := t.status.Credit
 		ended := t.ended
 		t.mu.Unlock()
-		if ended || chans.Closed(t.g.stop) {
+		if ended || chans.Closed(t.replica.stop) {
 			return 0, errOfferEnded
 		}
 		if credit > 0 {
 			return credit, nil
 		}
-		idle := t.g.host.clock.AfterFunc(offerIdleMax, t.end)
+		idle := t.replica.node.options.Clock.AfterFunc(offerIdleMax, t.end)
 		select {
 		case <-t.wake:
-		case <-t.g.stop:
+		case <-t.replica.stop:
 		}
 		idle.Stop()
 	}
@@ -290,13 +290,13 @@ func (t *transfer) awaitCredit() (int64, error) {
 
 // findOnNode reports whether a file could be verified and synced without another node. The caller
 // then syncs the directories.
-func (g *Group) findOnNode(f segment.File, pause func() error) bool {
-	if g.segments.Adopt(f, pause) == nil {
+func (r *Replica) findOnNode(f segment.File, pause func() error) bool {
+	if r.segments.Adopt(f, pause) == nil {
 		return true
 	}
-	for _, other := range g.host.Groups() {
+	for _, other := range r.node.options.Replicas() {
 		// A file system without hard links fails here, and the caller fetches the file instead.
-		if other != g && g.segments.Link(f, other.segments.Store, pause) == nil {
+		if other != r && r.segments.Link(f, other.segments.Store, pause) == nil {
 			return true
 		}
 	}

@@ -1,4 +1,4 @@
-package host
+package files
 
 import (
 	"cmp"
@@ -26,9 +26,9 @@ import (
 // A source that still needs them offers them sooner, even during a pause.
 const leftoversKept = time.Hour
 
-// fetchGrace is how long the fetch of an awaited file may fail before it counts as damaged. Every
+// FetchGrace is how long the fetch of an awaited file may fail before it counts as damaged. Every
 // slot of a batch can cause an attempt, so their number says nothing.
-const fetchGrace = 10 * time.Second
+const FetchGrace = 10 * time.Second
 
 // heldFiles keeps the files of arriving slots reachable, and therefore on disk.
 type heldFiles struct {
@@ -59,35 +59,35 @@ type loggedFile struct {
 
 // hold replaces the offered files of a slot, and ends the transfer of the earlier ones. It returns
 // the files that no earlier offer has brought here.
-func (g *Group) hold(x shard.SlotFiles, by *transfer) (wanted []segment.File) {
-	g.held.mu.Lock()
-	defer g.held.mu.Unlock()
-	was := g.held.offered[x.Slot]
+func (r *Replica) hold(x shard.SlotFiles, by *transfer) (wanted []segment.File) {
+	r.held.mu.Lock()
+	defer r.held.mu.Unlock()
+	was := r.held.offered[x.Slot]
 	if was.by != nil {
 		was.by.end()
 	}
 	earlier := namesOf(was.files)
 	now := offered{by: by}
 	for _, info := range x.Files {
-		f := g.segments.Expect(info)
+		f := r.segments.Expect(info)
 		now.files = append(now.files, f)
-		if !g.segments.HasArrived(info.Name) || !earlier[info.Name] {
+		if !r.segments.HasArrived(info.Name) || !earlier[info.Name] {
 			wanted = append(wanted, f)
 		}
 	}
-	g.held.offered[x.Slot] = now
+	r.held.offered[x.Slot] = now
 	if bytesNotIn(was.files, now.files) > 0 {
-		g.held.released.Store(true)
+		r.held.released.Store(true)
 	}
 	return wanted
 }
 
 // keepOnly handles the offer for slots that are waiting to move, as during a pause. It frees the
 // files that the source has replaced, which may have the records of deleted players.
-func (g *Group) keepOnly(slots []shard.SlotFiles) {
+func (r *Replica) keepOnly(slots []shard.SlotFiles) {
 	for _, x := range slots {
-		if len(x.Files) > 0 || g.held.has(x.Slot) {
-			g.hold(x, nil)
+		if len(x.Files) > 0 || r.held.has(x.Slot) {
+			r.hold(x, nil)
 		}
 	}
 }
@@ -142,50 +142,50 @@ func (h *heldFiles) forget(t *transfer) {
 }
 
 // releaseOffered frees the offered files of the moves that have ended.
-func (g *Group) releaseOffered() {
-	g.held.mu.Lock()
-	slots := slices.Sorted(maps.Keys(g.held.offered))
-	g.held.mu.Unlock()
+func (r *Replica) releaseOffered() {
+	r.held.mu.Lock()
+	slots := slices.Sorted(maps.Keys(r.held.offered))
+	r.held.mu.Unlock()
 	for _, at := range slots {
-		table := g.host.table.Load()
-		if g.expects(table, at) {
+		table := r.node.options.Table()
+		if r.expects(table, at) {
 			continue
 		}
-		g.held.mu.Lock()
+		r.held.mu.Lock()
 		// With a newer table, the replica may have taken another offer meanwhile.
-		if x := g.held.offered[at]; table == g.host.table.Load() {
+		if x := r.held.offered[at]; table == r.node.options.Table() {
 			if x.by != nil {
 				x.by.end()
 			}
-			delete(g.held.offered, at)
-			g.held.released.Store(true)
+			delete(r.held.offered, at)
+			r.held.released.Store(true)
 		}
-		g.held.mu.Unlock()
+		r.held.mu.Unlock()
 	}
-	if g.held.released.Swap(false) {
-		g.host.options.Trim() // the store learns from the garbage collector that a file is unused
+	if r.held.released.Swap(false) {
+		r.node.options.Trim()
 	}
 }
 
 // maintainHeld frees the files that only the log needs, and looks for those that the state awaits.
-func (g *Group) maintainHeld(used []segment.File) {
-	if bytesNotIn(g.held.loggedFiles(), append(g.held.offeredFiles(), used...)) > 0 {
-		g.fsm.askSnapshot()
+func (r *Replica) maintainHeld(used []segment.File) {
+	if bytesNotIn(r.held.loggedFiles(), append(r.held.offeredFiles(), used...)) > 0 {
+		r.group.AskSnapshot()
 	}
-	if slices.ContainsFunc(used, g.isAwaited) {
-		g.askForAwaited()
+	if slices.ContainsFunc(used, r.isAwaited) {
+		r.askForAwaited()
 	}
 }
 
-func (g *Group) isAwaited(f segment.File) bool { return g.segments.IsAwaited(f.Info().Name) }
+func (r *Replica) isAwaited(f segment.File) bool { return r.segments.IsAwaited(f.Info().Name) }
 
 // expects reports whether the replica has yet to apply the parts of a slot.
-func (g *Group) expects(table *shard.Table, at grid.Slot) bool {
-	if move, isPending := table.Migration(at); isPending && move.To == g.number {
+func (r *Replica) expects(table *shard.Table, at grid.Slot) bool {
+	if move, isPending := table.Migration(at); isPending && move.To == r.number {
 		return true
 	}
 	last := shard.Move{Slot: at, Epoch: table.Since(at)}
-	return table.Shard(at) == g.number && last.Epoch > 0 && !g.machine.HasDecoded(last)
+	return table.Shard(at) == r.number && last.Epoch > 0 && !r.machine.HasDecoded(last)
 }
 
 func (h *heldFiles) offeredFiles() (all []segment.File) {
@@ -218,95 +218,95 @@ func (h *heldFiles) releaseLogged(index uint64) {
 }
 
 // partFiles implements shard.Arrivals.
-type partFiles struct{ g *Group }
+type partFiles struct{ replica *Replica }
 
 func (p partFiles) Refer(info segment.Info) segment.File {
-	g := p.g
-	f := g.segments.Expect(info)
-	g.held.mu.Lock()
-	defer g.held.mu.Unlock()
-	g.held.logged[info.Name] = loggedFile{f, g.machine.Applied()}
+	r := p.replica
+	f := r.segments.Expect(info)
+	r.held.mu.Lock()
+	defer r.held.mu.Unlock()
+	r.held.logged[info.Name] = loggedFile{f, r.machine.Applied()}
 	return f
 }
 
 func (p partFiles) Decoded(files []segment.File) {
 	// A repair visits every period of the shard, so most moves should not start one.
-	if slices.ContainsFunc(files, p.g.isAwaited) {
-		p.g.askForAwaited()
+	if slices.ContainsFunc(files, p.replica.isAwaited) {
+		p.replica.askForAwaited()
 	}
 }
 
 // askForAwaited has the next repair look for files that are awaited. The replica has missed their
 // offer, or has restarted since.
-func (g *Group) askForAwaited() {
-	g.held.awaits.Store(true)
-	chans.Wake(g.host.damageFound)
+func (r *Replica) askForAwaited() {
+	r.held.awaits.Store(true)
+	chans.Wake(r.node.damageFound)
 }
 
 // awaitedFiles returns the files of the state that have not been verified here.
-func (g *Group) awaitedFiles() []segment.File {
-	isHere := func(f segment.File) bool { return !g.isAwaited(f) }
-	return slices.DeleteFunc(g.machine.Segments(), isHere)
+func (r *Replica) awaitedFiles() []segment.File {
+	isHere := func(f segment.File) bool { return !r.isAwaited(f) }
+	return slices.DeleteFunc(r.machine.Segments(), isHere)
 }
 
 // fetchAwaited gets the files that the replica was never offered. The other nodes may still be
-// starting, so failures are ignored for fetchGrace. The file then counts as damaged, and a repair
+// starting, so failures are ignored for FetchGrace. The file then counts as damaged, and a repair
 // looks for its period instead. Each sweep causes a call while files are awaited.
-func (g *Group) fetchAwaited() {
-	g.held.awaits.Store(false)
-	awaited := g.awaitedFiles()
-	pause := g.pacer()
-	now := g.host.clock.Micros()
-	failingSince := cmp.Or(g.held.failingSince, now)
-	isGraceOver := now-failingSince >= fetchGrace.Microseconds()
-	g.held.failingSince = 0
+func (r *Replica) fetchAwaited() {
+	r.held.awaits.Store(false)
+	awaited := r.awaitedFiles()
+	pause := r.group.Pacer()
+	now := r.node.options.Clock.Micros()
+	failingSince := cmp.Or(r.held.failingSince, now)
+	isGraceOver := now-failingSince >= FetchGrace.Microseconds()
+	r.held.failingSince = 0
 	for _, f := range awaited {
-		if g.findOnNode(f, pause) {
+		if r.findOnNode(f, pause) {
 			continue
 		}
-		err := g.fetchFile(f.Info().Name, &g.host.count.movedFileBytes)
-		if err == nil || chans.Closed(g.stop) {
+		err := r.fetchFile(f.Info().Name, &r.node.movedFileBytes)
+		if err == nil || chans.Closed(r.stop) {
 			continue
 		}
-		g.held.failingSince = failingSince
-		if isGraceOver && g.uses(f) {
-			g.noteDamage(f.Fail(err))
+		r.held.failingSince = failingSince
+		if isGraceOver && r.uses(f) {
+			r.noteDamage(f.Fail(err))
 		}
 	}
 	if len(awaited) > 0 {
-		_ = g.segments.SyncDirs() // after a power cut, the replica would get the files again
+		_ = r.segments.SyncDirs() // after a power cut, the replica would get the files again
 	}
 }
 
 // uses reports whether the state refers to a file. It may have replayed an abandoned move.
-func (g *Group) uses(f segment.File) bool { return slices.Contains(g.machine.Segments(), f) }
+func (r *Replica) uses(f segment.File) bool { return slices.Contains(r.machine.Segments(), f) }
 
-// collect deletes the files that nothing needs. A file is needed while its segment.File is
-// reachable, so the functions above free one by dropping their reference.
-func (g *Group) collect() error {
-	if !g.hasReplayed() {
+// Collect deletes the files that nothing needs. A file is needed while its segment.File is
+// reachable, so this package frees one by dropping its reference.
+func (r *Replica) Collect() error {
+	if !r.hasReplayed() {
 		return nil
 	}
-	if g.keepsLeftovers() {
-		return g.segments.CollectKnown()
+	if r.keepsLeftovers() {
+		return r.segments.CollectKnown()
 	}
-	return g.segments.Collect()
+	return r.segments.Collect()
 }
 
-func (g *Group) hasReplayed() bool {
-	// A new leader may have replaced the end of the log with fewer entries.
-	if !g.held.replayed.Load() && g.hasApplied(min(g.held.logEnd, g.raft.Load().LastIndex())) {
-		g.held.replayed.Store(true)
+func (r *Replica) hasReplayed() bool {
+	if !r.held.replayed.Load() && r.group.HasReplayed(r.held.logEnd) {
+		r.held.replayed.Store(true)
 	}
-	return g.held.replayed.Load()
+	return r.held.replayed.Load()
 }
 
 // keepsLeftovers reports whether unknown files may have arrived for a move before the restart.
-func (g *Group) keepsLeftovers() bool {
-	table := g.host.table.Load()
-	if table == nil || g.host.clock.Micros()-g.held.started > leftoversKept.Microseconds() {
+func (r *Replica) keepsLeftovers() bool {
+	o := &r.node.options
+	table := o.Table()
+	if table == nil || o.Clock.Micros()-r.held.started > leftoversKept.Microseconds() {
 		return false
 	}
 	return slices.ContainsFunc(table.Migrations(),
-		func(move shard.Migration) bool { return move.To == g.number })
+		func(move shard.Migration) bool { return move.To == r.number })
 }

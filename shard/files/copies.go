@@ -1,4 +1,4 @@
-package host
+package files
 
 import (
 	"bytes"
@@ -11,13 +11,14 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/thronggrid/throng/durable/segmentfile"
+	"github.com/thronggrid/throng/grid/core/closed"
 	"github.com/thronggrid/throng/grid/core/segment"
+	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/leaderboard"
 	"github.com/thronggrid/throng/grid/pack"
 )
 
-// Want asks another node's replica for a stream of bytes; see Options.Fetch and Host.OpenCopy.
+// Want asks another node's replica for a stream of bytes; see Options.Fetch and Node.OpenCopy.
 //
 //codec:generate append=.Append decode=.Decode
 type Want struct {
@@ -33,7 +34,7 @@ type wantKind uint64
 const (
 	// wantFile asks for the segment in Names, as a segmentfile.Sender sends it.
 	wantFile wantKind = 1
-	// wantPeriod asks for the segment of the period in Periods, and then its leaderboard.Copy.
+	// wantPeriod asks for the segment of the period in Periods, and then its closed.Copy.
 	wantPeriod wantKind = 2
 	// wantSnapshot asks for a snapshot from Index or later: its snapshotHead, its segments except
 	// Names, and its data.
@@ -45,6 +46,8 @@ const (
 	wantGaps wantKind = 5
 )
 
+// periodID is a closed.ID in a message.
+//
 //codec:generate append=appendPeriodID decode=decodePeriodID
 type periodID struct {
 	Key string
@@ -75,23 +78,23 @@ var errNoCopy = fault.New(fault.NotFound, "it has no intact copy")
 
 // OpenCopy answers another node's Want. Reading verifies every file, and reports damage like any
 // other read. The caller must close the reader.
-func (h *Host) OpenCopy(w Want) (io.ReadCloser, error) {
+func (n *Node) OpenCopy(w Want) (io.ReadCloser, error) {
 	if w.Kind == wantFile && len(w.Names) == nameBytes {
-		return h.openFile(segment.Name(w.Names))
+		return n.openFile(segment.Name(w.Names))
 	}
-	g := h.Group(w.Group)
-	if g == nil || g.machine == nil {
+	r := n.options.Replica(w.Group)
+	if r == nil {
 		return nil, fault.New(fault.Unavailable, "its replica is not running")
 	}
 	switch {
 	case w.Kind == wantPeriod && len(w.Periods) == 1:
-		return g.openPeriod(leaderboard.PeriodID(w.Periods[0]))
+		return r.openPeriod(closed.ID(w.Periods[0]))
 	case w.Kind == wantSnapshot:
-		return g.openSnapshot(w.Index, splitNames(w.Names))
+		return r.openSnapshot(w.Index, splitNames(w.Names))
 	case w.Kind == wantGaps:
-		return g.openGaps()
+		return r.openGaps()
 	case w.Kind == wantInventory:
-		return g.openInventory(w.Periods, splitNames(w.Names))
+		return r.openInventory(w.Periods, splitNames(w.Names))
 	}
 	return nil, fault.New(fault.InvalidArgument, "invalid request for a copy, of kind %d", w.Kind)
 }
@@ -110,9 +113,9 @@ func (r copyReader) Close() error {
 func included(segment.Name) segmentfile.Content { return segmentfile.Included }
 
 // openFile looks in every shard, because the file's slot may be moving.
-func (h *Host) openFile(name segment.Name) (io.ReadCloser, error) {
-	for _, g := range h.Groups() {
-		if f := g.segments.Intact(name); f != nil {
+func (n *Node) openFile(name segment.Name) (io.ReadCloser, error) {
+	for _, r := range n.options.Replicas() {
+		if f := r.segments.Intact(name); f != nil {
 			sender := segmentfile.NewSender([]segment.File{f}, included)
 			return copyReader{sender, sender.Close}, nil
 		}
@@ -121,31 +124,31 @@ func (h *Host) openFile(name segment.Name) (io.ReadCloser, error) {
 }
 
 // intactCopy returns a copy of a period in which no damage has been found, or nil.
-func (g *Group) intactCopy(id leaderboard.PeriodID) *leaderboard.Copy {
-	c := g.machine.CopyPeriod(id)
+func (r *Replica) intactCopy(id closed.ID) closed.Copy {
+	c := r.machine.CopyPeriod(id)
 	if c == nil {
 		return nil
 	}
-	if f := c.File(); f != nil && g.segments.IsDamaged(f.Info().Name) {
+	if f := c.File(); f != nil && r.segments.IsDamaged(f.Info().Name) {
 		return nil
 	}
 	return c
 }
 
 // verifiedCopy is like intactCopy, but reads the whole file first.
-func (g *Group) verifiedCopy(id leaderboard.PeriodID) *leaderboard.Copy {
-	c := g.intactCopy(id)
+func (r *Replica) verifiedCopy(id closed.ID) closed.Copy {
+	c := r.intactCopy(id)
 	if c == nil {
 		return nil
 	}
-	if f := c.File(); f != nil && g.segments.Verify(f, g.pacer()) != nil {
+	if f := c.File(); f != nil && r.segments.Verify(f, r.group.Pacer()) != nil {
 		return nil
 	}
 	return c
 }
 
-func (g *Group) openPeriod(id leaderboard.PeriodID) (io.ReadCloser, error) {
-	c := g.intactCopy(id)
+func (r *Replica) openPeriod(id closed.ID) (io.ReadCloser, error) {
+	c := r.intactCopy(id)
 	if c == nil {
 		return nil, errNoCopy
 	}
@@ -161,9 +164,9 @@ func (g *Group) openPeriod(id leaderboard.PeriodID) (io.ReadCloser, error) {
 	return copyReader{io.MultiReader(sender, &encoded), sender.Close}, nil
 }
 
-func (g *Group) intactNames() (names []segment.Name) {
-	for _, f := range slices.Concat(g.machine.Segments(), g.segments.newest().files) {
-		if name := f.Info().Name; !g.segments.NeedsContent(name) {
+func (r *Replica) intactNames() (names []segment.Name) {
+	for _, f := range slices.Concat(r.machine.Segments(), r.segments.newest().files) {
+		if name := f.Info().Name; !r.segments.NeedsContent(name) {
 			names = append(names, name)
 		}
 	}
@@ -171,11 +174,11 @@ func (g *Group) intactNames() (names []segment.Name) {
 	return slices.Compact(names)
 }
 
-func (g *Group) openInventory(
+func (r *Replica) openInventory(
 	gaps []periodID, gapFiles map[segment.Name]bool,
 ) (io.ReadCloser, error) {
 	for _, id := range gaps {
-		c := g.verifiedCopy(leaderboard.PeriodID(id))
+		c := r.verifiedCopy(closed.ID(id))
 		if c == nil {
 			continue
 		}
@@ -183,9 +186,10 @@ func (g *Group) openInventory(
 			continue // the snapshot refers to this file, so it stays
 		}
 		return nil, fault.New(fault.FailedPrecondition,
-			"the snapshot would replace an intact copy of %v with a damaged one", c.ID)
+			"the snapshot would replace an intact copy of %v with a damaged one",
+			slot.Describe(closed.ID(id)))
 	}
-	return io.NopCloser(bytes.NewReader(joinNames(g.intactNames()))), nil
+	return io.NopCloser(bytes.NewReader(joinNames(r.intactNames()))), nil
 }
 
 // snapshotHead describes a snapshot that is fetched. It is sent after its length, a big-endian
@@ -198,18 +202,18 @@ type snapshotHead struct {
 	configuration      []byte
 }
 
-func (g *Group) openSnapshot(from uint64, has map[segment.Name]bool) (io.ReadCloser, error) {
-	if g.halted.Load() || len(g.updateDamage()) > 0 {
+func (r *Replica) openSnapshot(from uint64, has map[segment.Name]bool) (io.ReadCloser, error) {
+	if r.group.Halted() || len(r.updateDamage()) > 0 {
 		return nil, errNoCopy
 	}
-	store := snapshotStore{g.snapshots, g}
+	store := r.SnapshotStore()
 	metas, err := store.List()
 	if err != nil {
 		return nil, err
 	}
 	isRecent := len(metas) > 0 && metas[0].Index >= from
-	if !isRecent || len(g.segments.newest().gaps) > 0 {
-		g.fsm.askSnapshot()
+	if !isRecent || len(r.segments.newest().gaps) > 0 {
+		r.group.AskSnapshot()
 		return nil, errSnapshotting
 	}
 	meta, data, err := store.Open(metas[0].ID)
@@ -223,7 +227,7 @@ func (g *Group) openSnapshot(from uint64, has map[segment.Name]bool) (io.ReadClo
 		configuration:      raft.EncodeConfiguration(meta.Configuration),
 	})
 	binary.BigEndian.PutUint32(head, uint32(len(head)-4))
-	sender := segmentfile.NewSender(data.(*snapshotReader).files,
+	sender := segmentfile.NewSender(data.(*SnapshotReader).kept.files,
 		func(name segment.Name) segmentfile.Content {
 			if has[name] {
 				return segmentfile.Present
@@ -255,61 +259,64 @@ func readSnapshotMeta(r io.Reader) (meta raft.SnapshotMeta, err error) {
 		Configuration:      raft.DecodeConfiguration(head.configuration)}, nil
 }
 
-// sendSnapshot calls send with a snapshot's data, preceded by the segments that the follower is
-// missing.
-func (g *Group) sendSnapshot(
-	to raft.ServerID, r raft.InstallSnapshotRequest, data *snapshotReader, send snapshotSend,
+// SnapshotSend passes a snapshot to Raft's transport.
+type SnapshotSend = func(*raft.InstallSnapshotRequest, io.Reader) (accepted bool, _ error)
+
+// SendSnapshot calls send with a snapshot's data, preceded by the segments that the follower on the
+// given node is missing.
+func (r *Replica) SendSnapshot(
+	to uint32, request raft.InstallSnapshotRequest, data *SnapshotReader, send SnapshotSend,
 ) error {
 	// The follower checks the state's gaps, so the snapshot must have no others.
-	if err := g.checkRepairsSaved(data.keptSnapshot); err != nil {
+	if err := r.checkRepairsSaved(data.kept); err != nil {
 		return err
 	}
-	has, err := g.inventoryOf(to)
+	has, err := r.inventoryOf(to)
 	if err != nil {
 		return fmt.Errorf("ask the follower for its files: %w", err)
 	}
-	sender := segmentfile.NewSender(data.files, func(name segment.Name) segmentfile.Content {
+	sender := segmentfile.NewSender(data.kept.files, func(name segment.Name) segmentfile.Content {
 		switch {
 		case has[name]:
 			return segmentfile.Present
-		case g.segments.IsDamaged(name):
+		case r.segments.IsDamaged(name):
 			return segmentfile.Lost
 		}
 		return segmentfile.Included
 	})
 	defer sender.Close()
-	r.Size += sender.Size
-	accepted, err := send(&r, io.MultiReader(sender, data))
+	request.Size += sender.Size
+	accepted, err := send(&request, io.MultiReader(sender, data))
 	if err == nil && accepted {
-		g.host.count.segmentBytesSent.Add(uint64(sender.Size))
+		r.node.segmentBytesSent.Add(uint64(sender.Size))
 	}
 	return err
 }
 
 // inventoryOf returns the intact segments of another replica. It fails if a snapshot of this
 // replica would destroy a period that only the other one can read.
-func (g *Group) inventoryOf(other raft.ServerID) (map[segment.Name]bool, error) {
-	want := Want{Group: g.number, Kind: wantInventory}
-	for _, gap := range g.updateDamage() {
-		want.Periods = append(want.Periods, periodID(gap.PeriodID))
+func (r *Replica) inventoryOf(other uint32) (map[segment.Name]bool, error) {
+	want := Want{Group: r.number, Kind: wantInventory}
+	for _, gap := range r.updateDamage() {
+		want.Periods = append(want.Periods, periodID(gap.ID))
 		want.Names = append(want.Names, gap.File.Name[:]...)
 	}
-	names, err := io.ReadAll(g.host.options.Fetch(nodeOf(other), want))
+	names, err := io.ReadAll(r.node.options.Fetch(other, want))
 	return splitNames(names), err
 }
 
-func (g *Group) openGaps() (io.ReadCloser, error) {
-	if g.halted.Load() || !g.host.CaughtUp(g.number) {
+func (r *Replica) openGaps() (io.ReadCloser, error) {
+	if r.group.Halted() || !r.group.CaughtUp() {
 		return nil, fault.New(fault.Unavailable, "its replica is not up to date")
 	}
-	if len(g.awaitedFiles()) > 0 {
+	if len(r.awaitedFiles()) > 0 {
 		return nil, fault.New(fault.FailedPrecondition, "it has yet to get the files of a new slot")
 	}
 	var list gapList
-	for _, gap := range g.updateDamage() {
-		list.periods = append(list.periods, periodID(gap.PeriodID))
+	for _, gap := range r.updateDamage() {
+		list.periods = append(list.periods, periodID(gap.ID))
 	}
-	if err := g.checkRepairsSaved(g.segments.newest()); err != nil {
+	if err := r.checkRepairsSaved(r.segments.newest()); err != nil {
 		return nil, fault.New(fault.FailedPrecondition, "it has yet to save a repair")
 	}
 	return io.NopCloser(bytes.NewReader(list.append(nil))), nil
@@ -320,12 +327,12 @@ var ErrLastCopy = errors.New("it may need this replica's copy")
 
 // CheckRedundant returns nil if another node can read every period that this node's replica can.
 // An error other than ErrLastCopy means that the node did not say.
-func (h *Host) CheckRedundant(number int, other uint32) error {
-	g := h.Group(number)
-	if g == nil {
+func (n *Node) CheckRedundant(number int, other uint32) error {
+	r := n.options.Replica(number)
+	if r == nil {
 		return fmt.Errorf("%w, which is not running", ErrLastCopy)
 	}
-	answer, err := io.ReadAll(h.options.Fetch(other, Want{Group: number, Kind: wantGaps}))
+	answer, err := io.ReadAll(n.options.Fetch(other, Want{Group: number, Kind: wantGaps}))
 	if fault.CodeOf(err) == fault.FailedPrecondition {
 		return fmt.Errorf("%w: %s", ErrLastCopy, plainText(err))
 	}
@@ -337,8 +344,8 @@ func (h *Host) CheckRedundant(number int, other uint32) error {
 		return err
 	}
 	for _, id := range list.periods {
-		if c := g.verifiedCopy(leaderboard.PeriodID(id)); c != nil {
-			return fmt.Errorf("%w of %v", ErrLastCopy, c.ID)
+		if c := r.verifiedCopy(closed.ID(id)); c != nil {
+			return fmt.Errorf("%w of %v", ErrLastCopy, slot.Describe(closed.ID(id)))
 		}
 	}
 	return nil

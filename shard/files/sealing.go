@@ -1,4 +1,4 @@
-package host
+package files
 
 import (
 	"cmp"
@@ -25,53 +25,59 @@ func bytesNotIn(files, others []segment.File) (bytes int64) {
 	return bytes
 }
 
-// outdatedSnapshotAge is how long a snapshot may refer to other segments than the state does. It
+// OutdatedSnapshotAge is how long a snapshot may refer to other segments than the state does. It
 // bounds how long replaced files, which may have the records of deleted players, stay on disk.
-const outdatedSnapshotAge = 12 * time.Hour
+const OutdatedSnapshotAge = 12 * time.Hour
 
 // needsSnapshot reports whether the state's segments differ enough from the newest snapshot's. A
 // restart would have to write the new ones again, and the old ones cannot be deleted.
-func (s *segments) needsSnapshot(used []segment.File, snapshotBytes, now int64) bool {
+func (s *segments) needsSnapshot(used []segment.File, snapshotCost, now int64) bool {
 	newest := s.newest()
 	kept := newest.files
-	isOld := now-newest.at >= outdatedSnapshotAge.Microseconds()
+	isOld := now-newest.at >= OutdatedSnapshotAge.Microseconds()
 	changed := bytesNotIn(used, kept) + bytesNotIn(kept, used)
-	isWorthIt := changed >= snapshotBytes/LogPerState // a snapshot rewrites the whole state
+	isWorthIt := changed >= snapshotCost
 	isDue := isWorthIt || isOld
 	return changed > 0 && isDue
 }
 
+// Sweep does the replica's periodic work. One goroutine must make the calls for all replicas.
+func (r *Replica) Sweep() error {
+	r.findGaps()
+	_ = r.checkRepairsSaved(r.segments.newest()) // a repair's request may have been ignored
+	return r.maintainSegments()
+}
+
 // maintainSegments writes the replica's finished data to segments, verifies some, and deletes those
 // that are unused.
-func (g *Group) maintainSegments() error {
-	h := g.host
-	pause := newTimeSlices(h.clock, g.stop).pause
-	g.releaseOffered()
-	collectErr := g.collect() // first, since it makes room for rewrites
-	s := sealing{g: g, tried: map[string]bool{}}
+func (r *Replica) maintainSegments() error {
+	pause := r.group.Pacer()
+	r.releaseOffered()
+	collectErr := r.Collect() // first, since it makes room for rewrites
+	s := sealing{replica: r, tried: map[string]bool{}}
 	sealErr := s.sealAll(pause)
-	used := g.machine.Segments()
-	g.maintainHeld(used)
+	used := r.machine.Segments()
+	r.maintainHeld(used)
 	if s.waiting {
-		g.releaseReplaced(used)
+		r.releaseReplaced(used)
 	} else if s.hasReplaced {
-		g.releaseLingering(used)
+		r.releaseLingering(used)
 	}
-	if g.machine.Level() >= shard.SegmentLevel &&
-		g.segments.needsSnapshot(used, g.fsm.stateBytes.Load(), h.clock.Micros()) {
-		g.fsm.askSnapshot()
+	if r.machine.Level() >= shard.SegmentLevel &&
+		r.segments.needsSnapshot(used, r.group.SnapshotCost(), r.node.options.Clock.Micros()) {
+		r.group.AskSnapshot()
 	}
-	scrubErr := g.segments.Scrub(append(used, g.held.offeredFiles()...), pause)
+	scrubErr := r.segments.Scrub(append(used, r.held.offeredFiles()...), pause)
 	return errors.Join(collectErr, sealErr, scrubErr)
 }
 
 // releaseReplaced lets the next sweep delete the files that the state no longer uses.
-func (g *Group) releaseReplaced(used []segment.File) {
-	if g.segments.snapshotHasReplaced(used) {
-		g.fsm.askSnapshot() // which ends with Trim
+func (r *Replica) releaseReplaced(used []segment.File) {
+	if r.segments.snapshotHasReplaced(used) {
+		r.group.AskSnapshot() // which ends with Trim
 		return
 	}
-	g.host.options.Trim() // the store learns from the garbage collector that a file is unused
+	r.node.options.Trim()
 }
 
 // snapshotHasReplaced reports whether the newest snapshot refers to files that the state does not.
@@ -79,35 +85,35 @@ func (s *segments) snapshotHasReplaced(used []segment.File) bool {
 	return bytesNotIn(s.newest().files, used) > 0
 }
 
-// releaseEvery limits releaseLingering while a backup or a move still reads the files. Go's runtime
+// ReleaseEvery limits releaseLingering while a backup or a move still reads the files. Go's runtime
 // collects garbage that often anyway.
-const releaseEvery = 2 * time.Minute
+const ReleaseEvery = 2 * time.Minute
 
 // releaseLingering collects garbage for replaced files that have outlasted their last snapshot.
 //
 // The sweep must do that itself. It reads a weak pointer to each file, which keeps the file alive
 // through any collection that is running, and on a busy node all other collections overlap a sweep.
-func (g *Group) releaseLingering(used []segment.File) {
-	if g.fsm.snapshotting.Load() || g.segments.snapshotHasReplaced(used) {
+func (r *Replica) releaseLingering(used []segment.File) {
+	if r.group.IsSnapshotting() || r.segments.snapshotHasReplaced(used) {
 		return
 	}
-	h := g.host
-	now := h.clock.Micros()
-	waited := time.Duration(now-h.releasedAt) * time.Microsecond
-	if waited.Abs() < releaseEvery { // negative if the clock was set back
+	n := r.node
+	now := n.options.Clock.Micros()
+	waited := time.Duration(now-n.releasedAt) * time.Microsecond
+	if waited.Abs() < ReleaseEvery { // negative if the clock was set back
 		return
 	}
-	h.releasedAt = now
-	h.options.Trim()
+	n.releasedAt = now
+	n.options.Trim()
 }
 
-// replacedShare bounds the extra space of rewrites. None starts while the files that are replaced
-// but not yet deleted take 1/replacedShare of the size of those in use.
-const replacedShare = 16
+// ReplacedShare bounds the extra space of rewrites. None starts while the files that are replaced
+// but not yet deleted take 1/ReplacedShare of the size of those in use.
+const ReplacedShare = 16
 
 // sealing is one sweep's pass over the segments that a replica has to write.
 type sealing struct {
-	g *Group
+	replica *Replica
 	// tried names the segments that the pass has begun. One that fails, or changes during its job,
 	// is still due, and must wait for the next pass.
 	tried       map[string]bool
@@ -120,35 +126,35 @@ type sealing struct {
 
 // SealNew writes the closed periods that a slot of this node's replica still has in memory, so that
 // they can move as files.
-func (h *Host) SealNew(number int, at grid.Slot) error {
-	g := h.Group(number)
-	if g == nil {
+func (n *Node) SealNew(number int, at grid.Slot) error {
+	r := n.options.Replica(number)
+	if r == nil {
 		return errStopping
 	}
-	return g.sealNew(at, g.pacer())
+	return r.sealNew(at, r.group.Pacer())
 }
 
 // SealCopy is like SealNew, for the copy of a leaving slot.
-func (h *Host) SealCopy(number int, copied *slot.Slot) error {
-	g := h.Group(number)
-	if g == nil {
+func (n *Node) SealCopy(number int, copied *slot.Slot) error {
+	r := n.options.Replica(number)
+	if r == nil {
 		return errStopping
 	}
-	s := g.sealingForMove()
-	pause := g.pacer()
-	err := s.runJobs(func() (bool, error) { return g.machine.SealCopy(copied, s.admit, pause) })
+	s := r.sealingForMove()
+	pause := r.group.Pacer()
+	err := s.runJobs(func() (bool, error) { return r.machine.SealCopy(copied, s.admit, pause) })
 	return cmp.Or(err, s.noRoom)
 }
 
-func (g *Group) sealNew(at grid.Slot, pause func() error) error {
-	s := g.sealingForMove()
+func (r *Replica) sealNew(at grid.Slot, pause func() error) error {
+	s := r.sealingForMove()
 	err := s.sealSlot(at, pause)
 	return cmp.Or(err, s.noRoom)
 }
 
 // sealingForMove returns a pass that has no budget for rewrites.
-func (g *Group) sealingForMove() *sealing {
-	return &sealing{g: g, tried: map[string]bool{}, room: g.host.Room()}
+func (r *Replica) sealingForMove() *sealing {
+	return &sealing{replica: r, tried: map[string]bool{}, room: r.node.options.Room()}
 }
 
 // sealAll continues after a failure, and returns the first.
@@ -156,8 +162,8 @@ func (s *sealing) sealAll(pause func() error) (failure error) {
 	if err := s.measure(); err != nil {
 		return err
 	}
-	for _, at := range s.g.machine.Slots() {
-		if !s.g.host.maySwap() {
+	for _, at := range s.replica.machine.Slots() {
+		if !s.replica.node.options.MaySeal() {
 			break
 		}
 		failure = cmp.Or(failure, s.sealSlot(at, pause))
@@ -167,14 +173,14 @@ func (s *sealing) sealAll(pause func() error) (failure error) {
 
 func (s *sealing) sealSlot(at grid.Slot, pause func() error) error {
 	return s.runJobs(func() (bool, error) {
-		now := s.g.host.clock.Micros() / 1e6
-		return s.g.machine.Seal(at, now, s.admit, pause)
+		now := s.replica.node.options.Clock.Micros() / 1e6
+		return s.replica.machine.Seal(at, now, s.admit, pause)
 	})
 }
 
 // runJobs calls sealSome until nothing is left, and returns the first failure.
 func (s *sealing) runJobs(sealSome func() (more bool, err error)) (failure error) {
-	for !chans.Closed(s.g.stop) {
+	for !chans.Closed(s.replica.stop) {
 		more, err := sealSome()
 		if err != nil {
 			// The failed segment has replaced nothing, so the others get its share.
@@ -188,14 +194,15 @@ func (s *sealing) runJobs(sealSome func() (more bool, err error)) (failure error
 }
 
 func (s *sealing) measure() error {
-	used := s.g.machine.Segments()
-	replaced, err := s.g.segments.BytesBesides(append(s.g.held.offeredFiles(), used...))
+	used := s.replica.machine.Segments()
+	needed := append(s.replica.held.offeredFiles(), used...)
+	replaced, err := s.replica.segments.BytesBesides(needed)
 	if err != nil {
 		return fmt.Errorf("measure the replaced files: %w", err)
 	}
-	s.budget = bytesNotIn(used, nil)/replacedShare - replaced
+	s.budget = bytesNotIn(used, nil)/ReplacedShare - replaced
 	s.hasReplaced = replaced > 0
-	s.room = s.g.host.Room()
+	s.room = s.replica.node.options.Room()
 	return nil
 }
 

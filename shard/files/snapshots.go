@@ -1,4 +1,4 @@
-package host
+package files
 
 import (
 	"cmp"
@@ -11,8 +11,9 @@ import (
 
 	"github.com/thronggrid/throng/durable/segmentfile"
 	"github.com/thronggrid/throng/durable/snapshot"
+	"github.com/thronggrid/throng/grid/core/closed"
 	"github.com/thronggrid/throng/grid/core/segment"
-	"github.com/thronggrid/throng/grid/leaderboard"
+	"github.com/thronggrid/throng/shard"
 )
 
 // segments holds the files of a shard's replica that its snapshots refer to (see decision 50).
@@ -31,13 +32,7 @@ type keptSnapshot struct {
 	index uint64
 	at    int64          // when it was stored or loaded, in µs
 	files []segment.File // what it refers to; holding them keeps them on disk
-	gaps  []leaderboard.Gap
-}
-
-func (h *Host) newSegmentStore(group int, damaged func(error)) *segmentfile.Store {
-	o := &h.options
-	return segmentfile.New(segmentfile.Options{FS: h.backgroundFS(), Clock: h.clock,
-		Damaged: damaged, Dir: segmentfile.ReplicaDir(o.FS, o.Dir, uint32(group))})
+	gaps  []closed.Gap
 }
 
 func (s *segments) lockPublishing() (unlock func()) {
@@ -60,11 +55,38 @@ func (s *segments) newest() keptSnapshot {
 	return s.kept
 }
 
-// snapshotStore is the store that Raft uses for a shard. It publishes a snapshot only once the
-// segments that it refers to are durable.
+// AdoptSnapshot records that the machine has loaded the snapshot at an index, which refers to the
+// given files. Call it before the machine applies another entry.
+func (r *Replica) AdoptSnapshot(index uint64, files []segment.File) {
+	// Its age is unknown. If it counted as new, frequent restarts would keep replaced files.
+	gaps := r.machine.Gaps()
+	r.segments.keep(keptSnapshot{index: index, files: files, gaps: gaps})
+	r.held.releaseLogged(index)
+	r.endIntactGaps(gaps)
+	r.findGaps()
+}
+
+// WriteSnapshot encodes a clone of the machine, and returns its uncompressed size. The sink must be
+// from SnapshotStore, and w must write to it.
+func (r *Replica) WriteSnapshot(
+	sink raft.SnapshotSink, w io.Writer, clone *shard.Machine,
+) (int64, error) {
+	k := sink.(*snapshotSink)
+	k.own = true
+	if err := r.prepareGaps(clone); err != nil {
+		return 0, err
+	}
+	k.gaps = clone.Gaps()
+	return clone.EncodeOwn(w, k.refer)
+}
+
+// SnapshotStore returns the store that Raft must use for the shard. It publishes a snapshot only
+// once the segments that it refers to are durable.
+func (r *Replica) SnapshotStore() raft.SnapshotStore { return snapshotStore{r.snapshots, r} }
+
 type snapshotStore struct {
 	*snapshot.Store
-	g *Group
+	replica *Replica
 }
 
 func (s snapshotStore) Create(
@@ -75,36 +97,38 @@ func (s snapshotStore) Create(
 	if err != nil {
 		return nil, err
 	}
-	return &snapshotSink{SnapshotSink: sink, g: s.g, index: index,
-		receiver: s.g.segments.NewReceiver(receivedFile{s.g, sink})}, nil
+	arrival := s.replica.group.Arrival(sink)
+	return &snapshotSink{SnapshotSink: sink, replica: s.replica, index: index, arrival: arrival,
+		receiver: s.replica.segments.NewReceiver(arrival)}, nil
 }
 
-// Open returns a *snapshotReader.
+// Open returns a *SnapshotReader.
 func (s snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
-	segments := s.g.segments
+	segments := s.replica.segments
 	defer segments.lockPublishing()()
 	meta, r, err := s.Store.Open(id)
 	if err != nil {
 		return nil, nil, err
 	}
-	return meta, &snapshotReader{r, segments.newest()}, nil
+	return meta, &SnapshotReader{r, segments.newest()}, nil
 }
 
-// snapshotReader reads a snapshot, and keeps its segments on disk meanwhile.
-type snapshotReader struct {
+// SnapshotReader reads a snapshot, and keeps its segments on disk meanwhile.
+type SnapshotReader struct {
 	io.ReadCloser
-	keptSnapshot
+	kept keptSnapshot
 }
 
 // snapshotSink stores the replica's own snapshot, or one that arrives with its segments.
 type snapshotSink struct {
 	raft.SnapshotSink
-	g        *Group
+	replica  *Replica
 	index    uint64
+	arrival  Arrival
 	receiver *segmentfile.Receiver
 	referred []segment.File // by the replica's own snapshot
 	own      bool
-	gaps     []leaderboard.Gap
+	gaps     []closed.Gap
 	ended    bool
 }
 
@@ -114,7 +138,7 @@ func (k *snapshotSink) Write(b []byte) (int, error) {
 	if k.own {
 		return k.SnapshotSink.Write(b) // it frees the log, so it may use the disk's reserve
 	}
-	k.g.noteArrived(len(b))
+	k.arrival.Count(len(b))
 	return k.receiver.Write(b)
 }
 
@@ -122,7 +146,7 @@ func (k *snapshotSink) Write(b []byte) (int, error) {
 func (k *snapshotSink) end() {
 	k.ended = true
 	if !k.own {
-		k.g.endArrival()
+		k.arrival.End()
 	}
 }
 
@@ -131,18 +155,18 @@ func (k *snapshotSink) Close() error {
 		return nil
 	}
 	files := slices.Concat(k.referred, k.receiver.Files)
-	if err := cmp.Or(k.receiver.Close(), k.g.segments.Sync(files)); err != nil {
+	if err := cmp.Or(k.receiver.Close(), k.replica.segments.Sync(files)); err != nil {
 		return errors.Join(err, k.Cancel())
 	}
 	k.end()
-	defer k.g.segments.lockPublishing()()
+	defer k.replica.segments.lockPublishing()()
 	if err := k.SnapshotSink.Close(); err != nil {
 		return err
 	}
 	// Only now may older files be deleted: until here, a restart needed the previous snapshot.
-	k.g.segments.keep(keptSnapshot{index: k.index, at: k.g.host.clock.Micros(), files: files,
-		gaps: k.gaps})
-	k.g.held.releaseLogged(k.index)
+	now := k.replica.node.options.Clock.Micros()
+	k.replica.segments.keep(keptSnapshot{index: k.index, at: now, files: files, gaps: k.gaps})
+	k.replica.held.releaseLogged(k.index)
 	return nil
 }
 
