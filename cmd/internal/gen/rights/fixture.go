@@ -19,6 +19,7 @@ type fixture struct {
 	applicant  grid.SessionID // a session that has asked to join the player's party
 	hosted     grid.ID        // the id of a match that the player hosts, with Eve as a guest
 	lobby      grid.ID        // the id of an authoritative match
+	stage      grid.ID        // the id of a match with spectators, whose code is the player's name
 
 	token, refresh string // the player's tokens from an HTTP login
 	expired        string // a session token issued a year ago

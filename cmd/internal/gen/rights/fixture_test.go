@@ -101,6 +101,10 @@ func (s *liveFixture) createData(t *testing.T) {
 	program.Must(t, err)
 	s.lobby, err = backend.StartMatch(ctx, authoritative.CreateRequest{Module: "lobby"})
 	program.Must(t, err)
+	performer := grid.UserID("performer", s.name) // a player with a seat could not watch
+	s.stage, err = backend.SeatPlayers(ctx,
+		authoritative.PlayRequest{Module: "stage", Code: s.name, Users: []grid.ID{performer}})
+	program.Must(t, err)
 }
 
 // joinRooms puts the players into their rooms. The fixture's player sends a message to one room and leaves it.

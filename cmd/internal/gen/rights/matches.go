@@ -75,6 +75,16 @@ func matches() []rule {
 			return &authoritative.PlayRequest{Module: "lobby", Users: []grid.ID{s.user}}
 		}),
 	}, {
+		what: "find an authoritative match by its code", may: anyone, idle: true,
+		ask: ask(authoritative.Find, func(s *fixture) *authoritative.FindRequest {
+			return &authoritative.FindRequest{Module: "stage", Code: s.name}
+		}),
+	}, {
+		what: "watch a match that admits spectators, with its code", may: anyone, idle: true,
+		ask: ask(authoritative.Watch, func(s *fixture) *authoritative.WatchRequest {
+			return &authoritative.WatchRequest{ID: s.stage, Code: s.name}
+		}),
+	}, {
 		what: "read an authoritative match's label", may: anyone, shows: "the lobby",
 		ask: ask(authoritative.Get, func(s *fixture) *authoritative.GetRequest {
 			return &authoritative.GetRequest{ID: s.lobby}
