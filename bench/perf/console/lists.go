@@ -21,8 +21,10 @@ const (
 // notLists names the routes that are not timed, because they do not read a list.
 var notLists = []string{
 	"cluster.hot", "shard.verify", "recovery.plan", "node.drain_plan", "match.state", "match.parts",
-	"unsettled.get",
-	"checkpoint.get", "player.find", "retention.preview", "period.plan"}
+	"unsettled.get", "checkpoint.get", "player.find", "retention.preview", "period.plan"}
+
+// usuallyEmpty is the list that has no rows in a healthy game.
+const usuallyEmpty = "unsettled.list"
 
 // filters holds queries that are timed in addition to a route's unfiltered list. $name stands for
 // the sample value of that parameter.
@@ -68,7 +70,7 @@ func (b *bench) timeRoutes(ctx context.Context) error {
 			if len(times) > 1 {
 				b.AtMost(name+", later pages", slices.Max(times[1:]), targetMillis, "ms")
 			}
-			if r.Paged && filter == "" && rows == 0 {
+			if r.Paged && filter == "" && rows == 0 && r.Name != usuallyEmpty {
 				empty = append(empty, name)
 			}
 		}

@@ -33,7 +33,7 @@ func reshardModes() []mode {
 		verify: func(x *trial) { x.want(x.metrics["all writes, samples"] >= 20, "ten samples for each p99") },
 	}, {
 		name: "reshard aged", args: reshard + " --records 10000 --aged 300", setUp: with(postgresInstalled),
-		measured: slices.Concat(moved, played), targets: 3, checks: 10,
+		measured: slices.Concat(moved, played), targets: 3, checks: 11,
 	}, {
 		name: "reshard kill", args: reshard + " --records 100 --kill",
 		measured: slices.Concat(played, []string{"slots moved in", "deaths of who led the meta group"}),
