@@ -71,7 +71,7 @@ var otherCatches = []catch{
 	{"skipsearlier", "cmd/internal/languages", "TestPlainMatchCrashesAtEveryWrite", `the wallet has`},
 	{"signalsagain", "cmd/internal/languages", "TestSignalFromEndedPaysOnce", `the wallet has`},
 	{"taskunsaved", sim, "TestStepsPayOnce", `the cup's prize \d+ has paid`},
-	{"writecutoff", sim, "TestSim", `in a ledger more often than in the table's history`},
+	{"writecutoff", "cmd/internal/languages", "TestCatchingCannotHideAPayment", `the match has counted`},
 	{"stepidsexpire", sim, "TestLongOutageDuringAStep", `points for \d+ payments|in a ledger more often`},
 	{"stepsunlisted", sim, "TestLongOutageDuringAStep", `points for \d+ payments|in a ledger more often`},
 	{"endedforgets", sim, "TestSim", `For:prize .* in a ledger more often`},

@@ -345,3 +345,25 @@ func TestRefusedRenameHasNotWritten(t *testing.T) {
 		c.wantWallet(amounts{"coins": 100})
 	})
 }
+
+// The write has applied, but its reply is lost for longer than the callback's time limit.
+func TestCatchingCannotHideAPayment(t *testing.T) {
+	const game = `state: () => ({ tips: 0 }),
+		messages: {
+			tip({ nk, state }, player) { try { nk.walletUpdate(player.id, { tips: 1 }); state.tips++; } catch {} },
+			tips: ({ state }) => state.tips,
+		}`
+	inBothKinds(t, game, func(c *casino) {
+		c.sit()
+		database := &lostReply{process: c.node}
+		c.node.host.Connect(database)
+		c.send(named.OpCode, `["tip",null]`)
+		c.wait(time.Minute)
+		database.isOver.Store(true)
+		c.wait(time.Minute)
+		c.wantWallet(amounts{"coins": 100, "tips": 1})
+		if got := c.call(1, "tips", "null"); got != "1" {
+			c.Errorf("the match has counted %s tips, want 1", got)
+		}
+	})
+}

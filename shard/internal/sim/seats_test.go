@@ -70,9 +70,12 @@ func TestInputsFollowAMovingMatch(t *testing.T) {
 	for _, isDurable := range []bool{false, true} {
 		t.Run(fmt.Sprint("durable=", isDurable), func(t *testing.T) {
 			parallel(t)
-			withCluster(t, size{quizSeats, 2}, func(w *world) {
-				w.quiz.isDurable = isDurable
-				run(w)
+			const seeds = 4 // a tick only sometimes falls into the moment in which its slot is frozen
+			inBubbles(t, seeds, func(t *testing.T, seed uint64) {
+				runCluster(t, seed, size{quizSeats, 2}, func(w *world) {
+					w.quiz.isDurable = isDurable
+					run(w)
+				})
 			})
 		})
 	}
