@@ -237,15 +237,17 @@ func impostors(players []*player) {
 		}
 		impostor.do("sendToRoom", hex.EncodeToString(batch))
 	}
+	finish()
+	// This status marks a host with the addon of 0.7.0, which the games report as an error. It must elect nobody.
 	impostor.do("setMatchStatus", "[host]")
 	late.do("join", "match", match, "")
-	finish()
 	for _, p := range []*player{host, guest} {
 		if connected := p.events("peer connected"); len(connected) != 1 {
 			p.t.Errorf("the peers are %q", connected)
 		}
 	}
 	late.gets("3", "peer")
+	guest.sees("server disconnected")
 }
 
 // restartedPeers stops both games without a goodbye, as the editor does, and starts them again.

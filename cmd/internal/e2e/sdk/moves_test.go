@@ -225,7 +225,7 @@ func TestMoveOffers(t *testing.T) {
 		_, p, old, next, hello := offer()
 		got := fields(hello)
 		want := list{"", "", old.hello[4], old.hello[5], mockResume, true, got[8], "1.5", true, true}
-		if !reflect.DeepEqual(got[2:], want) {
+		if !reflect.DeepEqual(withoutTrailingFalse(got[2:]), want) {
 			t.Errorf("the hello has %q, want %q", got[2:], want)
 		}
 		next.refuse(hello, int(fault.Aborted), "stay", 0, false)

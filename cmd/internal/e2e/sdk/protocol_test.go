@@ -152,7 +152,8 @@ func goodbyes(t *testing.T, d *driver) {
 	c.leave()
 	payment.value()
 	next := m.accept()
-	if h := next.hello; !reflect.DeepEqual(h[4:], list{c.hello[4], c.hello[5], mockResume, true, true, "1.5", true}) {
+	want := list{c.hello[4], c.hello[5], mockResume, true, true, "1.5", true}
+	if h := next.hello; !reflect.DeepEqual(withoutTrailingFalse(h[4:]), want) {
 		t.Errorf("the first hello was %v, and the second %v", c.hello, h)
 	}
 	if time.Since(said) < delay/2 { // the Go SDK's jitter can halve it
@@ -406,4 +407,12 @@ func wake(t *testing.T, s sdk) {
 		c = m.accept()
 		works(p, c)
 	}
+}
+
+// withoutTrailingFalse removes the fields at the end of a hello that an SDK may omit.
+func withoutTrailingFalse(hello list) list {
+	for len(hello) > 0 && hello[len(hello)-1] == false {
+		hello = hello[:len(hello)-1]
+	}
+	return hello
 }

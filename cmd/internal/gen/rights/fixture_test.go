@@ -105,6 +105,9 @@ func (s *liveFixture) createData(t *testing.T) {
 	s.stage, err = backend.SeatPlayers(ctx,
 		authoritative.PlayRequest{Module: "stage", Code: s.name, Users: []grid.ID{performer}})
 	program.Must(t, err)
+	// Only the player's own sessions are probed, so this makes the rule's request a repeat that changes nothing.
+	_, err = s.callers[own].frames.ask(watchStage(), &s.fixture)
+	program.Must(t, err)
 }
 
 // joinRooms puts the players into their rooms. The fixture's player sends a message to one room and leaves it.

@@ -28,6 +28,12 @@ func (s *fixture) listsMatch() *directory.Search {
 	return &directory.Search{Limit: 1, Cursor: before[:], Authoritative: new(false)}
 }
 
+func watchStage() *request {
+	return ask(authoritative.Watch, func(s *fixture) *authoritative.WatchRequest {
+		return &authoritative.WatchRequest{ID: s.stage, Code: s.name}
+	})
+}
+
 func matches() []rule {
 	send := func(ofEve bool) *request {
 		return ask(match.Send, func(s *fixture) *match.SendRequest {
@@ -81,9 +87,7 @@ func matches() []rule {
 		}),
 	}, {
 		what: "watch a match that admits spectators, with its code", may: anyone, idle: true,
-		ask: ask(authoritative.Watch, func(s *fixture) *authoritative.WatchRequest {
-			return &authoritative.WatchRequest{ID: s.stage, Code: s.name}
-		}),
+		ask: watchStage(),
 	}, {
 		what: "read an authoritative match's label", may: anyone, shows: "the lobby",
 		ask: ask(authoritative.Get, func(s *fixture) *authoritative.GetRequest {
