@@ -220,19 +220,28 @@ func (b *inbox) putBack(early inputs) (dropped uint64) {
 	return dropped
 }
 
+// removeIf takes the inputs for which a function returns true. The caller must hold mu.
+func (b *inbox) removeIf(take func(came arrival, event []byte) bool) {
+	all := b.replace(inputs{})
+	for in, event := range all.all {
+		if !take(in.arrival, event) {
+			b.put(in.Session, event, in.arrival) // it has had room before
+		}
+	}
+}
+
 // takeOldest removes inputs from the front of the queue, up to a total size.
 func (b *inbox) takeOldest(room int) (taken []carriedInput) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	all := b.replace(inputs{})
-	for in, event := range all.all {
+	b.removeIf(func(came arrival, event []byte) bool {
 		room -= len(event) + carriedOverhead
-		if room >= 0 {
-			taken = append(taken, carriedInput{event, in.arrival.at, in.arrival.from})
-		} else {
-			b.put(in.Session, event, in.arrival) // it has had room before
+		if room < 0 {
+			return false
 		}
-	}
+		taken = append(taken, carriedInput{event, came.at, came.from})
+		return true
+	})
 	return taken
 }
 
@@ -240,14 +249,13 @@ func (b *inbox) takeOldest(room int) (taken []carriedInput) {
 func (b *inbox) dropBefore(at int64) (dropped uint64) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	all := b.replace(inputs{})
-	for in, event := range all.all {
-		if in.arrival.at < at {
-			dropped++
-		} else {
-			b.put(in.Session, event, in.arrival) // it has had room before
+	b.removeIf(func(came arrival, _ []byte) bool {
+		if came.at >= at {
+			return false
 		}
-	}
+		dropped++
+		return true
+	})
 	return dropped
 }
 
@@ -255,14 +263,13 @@ func (b *inbox) dropBefore(at int64) (dropped uint64) {
 func (b *inbox) giveBack(node uint32, returner *batch) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	all := b.replace(inputs{})
-	for in, event := range all.all {
-		if in.arrival.from == node {
-			returner.add(node, event)
-		} else {
-			b.put(in.Session, event, in.arrival) // it has had room before
+	b.removeIf(func(came arrival, event []byte) bool {
+		if came.from != node {
+			return false
 		}
-	}
+		returner.add(node, event)
+		return true
+	})
 	returner.flush()
 }
 

@@ -22,6 +22,10 @@ type Codec struct {
 	provided  []namedObject
 	functions []*goja.Object // the program's functions, in the order in which FindCode found them
 
+	// The size of the last saved value, which saves Save from growing its buffers.
+	lastBytes   int
+	lastObjects int
+
 	// These fields are used by Normalize.
 	loaded  map[*goja.Object]bool         // objects that existed when the program finished loading
 	visited map[*goja.Object]*goja.Object // each object's replacement, usually itself

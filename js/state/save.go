@@ -18,8 +18,10 @@ import (
 // Save serializes a value into at most limit bytes.
 func (c *Codec) Save(v goja.Value, limit int) (_ []byte, err error) {
 	defer catch(&err)
-	s := &saver{Codec: c, limit: limit, out: pack.AppendString(nil, format),
-		positions: make(map[*goja.Object]int), at: place{parent: -1}}
+	s := &saver{Codec: c, limit: limit, at: place{parent: -1},
+		out:       pack.AppendString(make([]byte, 0, withSlack(c.lastBytes)), format),
+		objects:   make([]savedObject, 0, withSlack(c.lastObjects)),
+		positions: make(map[*goja.Object]int, withSlack(c.lastObjects))}
 	s.value(v)
 	for i := 0; i < len(s.objects); i++ {
 		if s.at = (place{parent: i}); s.objects[i].copied {
@@ -28,8 +30,13 @@ func (c *Codec) Save(v goja.Value, limit int) (_ []byte, err error) {
 	}
 	s.at.parent = -1
 	s.reserve(0)
+	c.lastBytes = len(s.out)
+	c.lastObjects = len(s.objects)
 	return s.out, nil
 }
+
+// withSlack returns room for a state that has grown a little since it was last saved.
+func withSlack(size int) int { return size + size/8 }
 
 type saver struct {
 	*Codec

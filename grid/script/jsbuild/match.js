@@ -158,9 +158,13 @@ const game = {
   tick: () => awaitLater(definition.tick?.(match, 1 / tickRate)),
   // The match stays the same object, because a message that waits for a promise may hold it.
   backTo: (earlier) => void Object.assign(match, earlier),
-  save({ seats, timers, ...flags }) {
-    Object.assign(match._, flags, { seats: new Map(seats.map((seat) => [seat.presence.userId, seat])) });
-    match._.timers = timers.map(({ at, name, id }) => ({ at, name, data: match._.timerData.get(id) }));
+  save({ seats, timers, ended, empty }) {
+    const saved = match._;
+    saved.ended = ended;
+    saved.empty = empty;
+    saved.seats = new Map();
+    for (let i = 0; i < seats.length; i++) saved.seats.set(seats[i].presence.userId, seats[i]);
+    saved.timers = timers.map(({ at, name, id }) => ({ at, name, data: saved.timerData.get(id) }));
   },
 };
 

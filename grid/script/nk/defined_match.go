@@ -1,6 +1,8 @@
 package nk
 
 import (
+	"slices"
+
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/authoritative/defined"
@@ -48,6 +50,8 @@ type definedMatch struct {
 	functions gameFunctions
 	inputs    Table
 	warned    bool // of a missing recipient
+	// copied is what the match object has of the rules' state, or nil if that is unknown.
+	copied *defined.State
 }
 
 // gameFunctions are the script's side of defined.Game.
@@ -267,6 +271,7 @@ func (m *definedMatch) GoBackTo(saved []byte) {
 	earlier, err := m.call.match.Load(m.call, saved)
 	m.call.check("undoing a refused move", err)
 	m.call.Invoke(m.functions.goBack, earlier.Native)
+	m.copied = nil
 }
 
 func (m *definedMatch) Flush() {} // a script's uses of the dispatcher are not queued
@@ -353,6 +358,10 @@ func (m *Module) HasDefinedMatch() bool { return m.match.defined != nil }
 func SaveDefinedMatch(c Call) {
 	m := c.defined()
 	state := m.Match.Save()
+	if m.copied != nil && hasSameCopy(&state, m.copied) { // copying takes as long as saving
+		return
+	}
+	m.copied = nil // the call below may fail
 	seats := []any{}
 	for _, s := range state.Players {
 		presence := Record{{"user_id", s.User}, {"username", s.Name},
@@ -365,4 +374,12 @@ func SaveDefinedMatch(c Call) {
 	}
 	c.Invoke(m.functions.save, Record{{"ended", state.Ended}, {"empty", state.Empty},
 		{"seats", seats}, {"timers", timers}})
+	state.Timers = slices.Clone(state.Timers)
+	m.copied = &state
+}
+
+// hasSameCopy compares all that SaveDefinedMatch copies. The match object keeps its own time.
+func hasSameCopy(a, b *defined.State) bool {
+	return a.Ended == b.Ended && a.Empty == b.Empty && slices.Equal(a.Players, b.Players) &&
+		slices.Equal(a.Timers, b.Timers)
 }
