@@ -205,6 +205,9 @@ type RequestID struct {
 	Mark   uint32 // hash of the request (MarkOf), used to detect reuse of Seq
 	// Only the server can set Life, and it must be the same for all writes of a Client.
 	Life Life
+	// Owner, if set, is the match or job under which the database logs the write (package
+	// steplog). It is never sent to another node.
+	Owner ID `codec:"-"`
 }
 
 // Life determines how long a store keeps a request id.

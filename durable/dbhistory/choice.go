@@ -62,6 +62,7 @@ func (k *Keeper) learn(c Choice) {
 	k.favours = ""
 	k.state.Choice = c
 	k.admitted.Store(nil)
+	k.hasRival.Store(false)
 	k.status = Status{}
 	signal(k.wake)
 	signal(k.unsaved)

@@ -15,8 +15,9 @@
 // that was restored inside a running server.
 //
 // Open connections keep their server when a host name moves. So each node also opens a new
-// connection to every address of its URL every five seconds (survey.go), and reports any other
-// server that accepts writes. That alone never moves the cluster: the name may move back.
+// connection to every address of its URL every five seconds (survey.go). While it finds a second
+// server that may succeed the chosen one, it refuses writes, which that server would not have. That
+// alone never moves the cluster: the name may move back.
 //
 // Invariants:
 //

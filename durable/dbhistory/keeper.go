@@ -41,7 +41,7 @@ type Cluster interface {
 
 // Options configures a Keeper. All fields are required.
 type Options struct {
-	Store     *sql.Store // its sql.Options.Admits must be Keeper.Admits
+	Store     *sql.Store // its options must have Keeper.Admits and Keeper.CheckWrite
 	Cluster   Cluster
 	ClusterID grid.ID
 	Node      uint32
@@ -59,6 +59,7 @@ type Keeper struct {
 	options Options // set by Start
 
 	admitted atomic.Pointer[string] // the server that may run transactions, or nil
+	hasRival atomic.Bool            // see CheckWrite
 	surveyed atomic.Pointer[survey] // a background survey that step has yet to record, or nil
 	wake     chan struct{}          // signals a new choice
 	unsaved  chan struct{}          // signals a change of state

@@ -55,7 +55,7 @@ func (c *testCluster) start(number uint32, url string) *testNode {
 	log := slog.New(slog.NewTextHandler(t.Output(), nil)).With("node", number)
 	n := &testNode{Keeper: New(clock.Real(), log), cluster: c, number: number}
 	store, err := sql.Open(t.Context(), sql.Options{URL: url, Tables: []*record.Table{coins}, Clock: clock.Real(),
-		Random: rand.Int64N, Admits: n.Admits, LookUp: c.lookUp})
+		Random: rand.Int64N, Admits: n.Admits, CheckWrite: n.CheckWrite, LookUp: c.lookUp})
 	program.Must(t, err)
 	store.SetOwner(grid.ID{1})
 	n.store = store

@@ -7,6 +7,7 @@ import (
 
 	"github.com/thronggrid/throng/durable/sql"
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/fault"
 )
 
 const (
@@ -70,7 +71,26 @@ func (k *Keeper) visitHosts(ctx context.Context) []sql.Server {
 	return servers
 }
 
-// recordSurvey updates Servers, Hosts and Status.Replaced.
+// ErrTwoPrimaries refuses a write that may be lost, because it is not known which server stays.
+var ErrTwoPrimaries = &fault.Error{Code: fault.Unavailable, Retry: surveyEvery,
+	Message: "the database has two primaries: nothing was stored; retry later"}
+
+// CheckWrite returns ErrTwoPrimaries while the last survey has found a rival of the chosen server.
+func (k *Keeper) CheckWrite() error {
+	if k.hasRival.Load() {
+		return ErrTwoPrimaries
+	}
+	return nil
+}
+
+// isRival reports whether the cluster would move to a server if the chosen one stopped. That
+// excludes a primary that the cluster has left, and that the URL only lists beside the chosen one.
+func (s *survey) isRival(server sql.Server, h home) bool {
+	isFormer := h.isBeside(server, s.servers) && lastChoice(server.Marks) < s.choice.Moved
+	return server.Ours && server.ID != s.choice.Server && !isFormer
+}
+
+// recordSurvey updates Servers, Hosts, CheckWrite and Status.Replaced.
 func (k *Keeper) recordSurvey(s survey) {
 	var hosts, addresses []string
 	for _, server := range s.servers {
@@ -81,7 +101,10 @@ func (k *Keeper) recordSurvey(s survey) {
 	}
 	found := len(hosts) > 0
 	// The chosen server is also missing if it has no free connection. That alone raises no alarm.
-	replaced := !found && k.home(s.choice).hasServer(s.servers)
+	home := k.home(s.choice)
+	replaced := !found && home.hasServer(s.servers)
+	hasRival := slices.ContainsFunc(s.servers,
+		func(server sql.Server) bool { return s.isRival(server, home) })
 
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -90,6 +113,7 @@ func (k *Keeper) recordSurvey(s survey) {
 	}
 	k.servers = s.servers
 	k.status.Replaced = replaced
+	k.hasRival.Store(hasRival && s.choice.Active)
 	if found {
 		k.hosts = hosts
 		k.state.Addresses = addresses // saved with the next marks

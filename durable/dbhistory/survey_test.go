@@ -2,11 +2,13 @@ package dbhistory
 
 import (
 	"context"
+	"errors"
 	"sync/atomic"
 	"testing"
 
 	"github.com/thronggrid/throng/bench/process/program"
 	"github.com/thronggrid/throng/durable/recordtest/postgres"
+	"github.com/thronggrid/throng/grid/fault"
 )
 
 // sighting is what a node reports about other servers than the chosen one.
@@ -45,6 +47,19 @@ func (n *testNode) wantSighting(want sighting) {
 	}
 }
 
+func (n *testNode) wantOnlyReads() {
+	t := n.cluster.t
+	t.Helper()
+	before, err := n.count()
+	program.Must(t, err)
+	refusal, _ := errors.AsType[*fault.Error](n.write())
+	after, err := n.count()
+	program.Must(t, err)
+	if after != before || refusal == nil || refusal.Code != fault.Unavailable || refusal.Unknown {
+		t.Errorf("a doomed write returns %v, and adds %d rows", refusal, after-before)
+	}
+}
+
 // fork starts a second primary with the present data of a server.
 func fork(t *testing.T, server *postgres.Server) *postgres.Server {
 	second := server.Copy(t)
@@ -74,7 +89,7 @@ func TestNameMovesWhileConnectionsStay(t *testing.T) {
 			n.awaitWrite()
 			next.Promote(t)
 			n.awaitSighting(inItsPlace)
-			n.awaitWrite()
+			n.wantOnlyReads()
 
 			name.LeadTo(oldURL)
 			n.wantSighting(onlyChosen)
@@ -138,6 +153,7 @@ func TestFormerPrimaryAtAnotherAddressOfTheName(t *testing.T) {
 
 	program.Must(t, old.Process.Start(t.Context()))
 	n.wantSighting(beside)
+	n.awaitWrite() // the cluster would never move back
 	n.end()
 	next.Process.Stop()
 	n = c.start(1, url)
@@ -161,6 +177,9 @@ func TestBalancerWithTwoPrimariesIsReportedSteadily(t *testing.T) {
 	n.recordSurvey(*n.surveyKnown(t.Context())) // one of two surveys meets the second server
 	for range 4 {
 		n.wantSighting(beside)
+		if n.CheckWrite() == nil {
+			t.Error("the node would write beside a second primary")
+		}
 	}
 }
 

@@ -77,3 +77,13 @@ func LockError(what string, err error) error {
 	return fmt.Errorf("lock %s: %w; if another throng is running on it, stop that process or "+
 		"give this one a directory of its own", what, err)
 }
+
+// Identity returns a number that stays the same when a directory is renamed or mounted elsewhere,
+// and differs in a copy of its files. It is 0 if the file system has none.
+func Identity(fsys vfs.FS, dir string) uint64 {
+	info, err := fsys.Stat(dir)
+	if err != nil {
+		return 0
+	}
+	return identityOf(info)
+}

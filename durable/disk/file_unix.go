@@ -30,3 +30,11 @@ func spaceOf(info fs.FileInfo) (bytes int64, known bool) {
 func openNewDir(dir string) (*os.File, error) {
 	return os.OpenFile(dir, os.O_RDONLY|syscall.O_DIRECTORY|syscall.O_NOFOLLOW, 0)
 }
+
+// identityOf returns a file's inode number.
+func identityOf(info fs.FileInfo) uint64 {
+	if st, ok := info.Sys().(*syscall.Stat_t); ok {
+		return st.Ino
+	}
+	return 0
+}

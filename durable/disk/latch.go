@@ -49,6 +49,10 @@ type CorruptionError struct {
 func Corrupt(what, detail string) error { return &CorruptionError{What: what, Detail: detail} }
 
 func (e *CorruptionError) Error() string {
-	return e.What + " is corrupt: " + e.Detail +
-		"; restore this node from its peers or from a copy of its data directory"
+	return e.What + " is corrupt: " + e.Detail + "; " + Replace
 }
+
+// Replace is the advice for a data directory that cannot be used. It never deletes the directory,
+// which may have the only copy of some writes.
+const Replace = "keep the data directory aside; then let this node join its cluster with an " +
+	"empty one, or restore a backup if it was the only node"

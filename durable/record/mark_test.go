@@ -136,7 +136,7 @@ func TestALogThatLostItsEndIsRefused(t *testing.T) {
 			}
 		}
 	}
-	want := fmt.Sprintf("it ends at transaction %d, transactions up to %d were acknowledged: %d are missing; restore",
+	want := fmt.Sprintf("it ends at transaction %d, transactions up to %d were acknowledged: %d are missing;",
 		1+steps, 1+2*steps, steps)
 	if said := refusal(t, with(t, left, path, nil), table, 0); !strings.Contains(said, want) {
 		t.Errorf("all of a start lost: %q, want %q", said, want)

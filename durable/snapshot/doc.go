@@ -53,9 +53,10 @@
 // A Store is safe for concurrent use, but a Sink or reader is not. An open reader keeps working
 // after its file is replaced.
 //
-// The first I/O error or corruption is latched and passed to Options.Fatal. A failure to remove an
-// old file is only logged, and retried at the next start. A full disk (disk.IsFull) fails only the
-// snapshot being written, which Cancel removes.
+// The first failure to write is latched and passed to Options.Fatal. A snapshot that cannot be read
+// is only reported to Options.Damaged, because its owner may still have the state. A failure to
+// remove an old file is logged, and retried at the next start. A full disk (disk.IsFull) fails only
+// the snapshot being written, which Cancel removes.
 //
 // # Limits
 //

@@ -32,8 +32,7 @@ type CorruptionError struct {
 }
 
 func (e *CorruptionError) Error() string {
-	return "the snapshot " + e.File + " is corrupt: " + e.Detail +
-		"; restore this node from its peers or from a copy of its data directory"
+	return "the snapshot " + e.File + " is corrupt: " + e.Detail
 }
 
 func castagnoli() *crc32.Table { return crc32.MakeTable(crc32.Castagnoli) }

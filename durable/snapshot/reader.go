@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"syscall"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/hashicorp/raft"
@@ -15,23 +16,31 @@ import (
 // verifies each block; both report damage as a *CorruptionError. The reader is not safe for
 // concurrent use, and keeps working if the snapshot is removed.
 func (s *Store) Open(name string) (*raft.SnapshotMeta, io.ReadCloser, error) {
-	if _, err := s.state(); err != nil {
-		return nil, nil, err
-	}
 	n, ok := parseID(name)
 	if !ok {
 		return nil, nil, fmt.Errorf("open the snapshot %q: invalid snapshot ID", name)
 	}
+	// A file that is being replaced must not be taken for a missing one.
+	s.publishing <- struct{}{}
+	defer func() { <-s.publishing }()
+	s.mu.Lock()
+	newest := s.mu.newest
+	meta := s.mu.meta
+	s.mu.Unlock()
+	if err := s.latch.Err(); err != nil {
+		return nil, nil, err
+	}
+	if n != newest {
+		return nil, nil, fmt.Errorf("open the snapshot %s: %w", name, fs.ErrNotExist)
+	}
 	r, err := s.openFile(n)
-	if errors.Is(err, fs.ErrNotExist) {
-		if newest, _ := s.state(); newest != n {
-			return nil, nil, err // a newer snapshot has replaced this one, which is not a failure
-		}
+	if isShortage := errors.Is(err, syscall.EMFILE); isShortage {
+		return nil, nil, err
 	}
 	if err != nil {
-		return nil, nil, s.latch.Fail(err)
+		return nil, nil, s.noteDamage(meta, err)
 	}
-	r.fail = s.latch.Fail
+	r.fail = func(err error) error { return s.noteDamage(meta, err) }
 	return &r.meta, r, nil
 }
 

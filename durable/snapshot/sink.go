@@ -117,7 +117,8 @@ func (k *Sink) Close() error {
 	if err = errors.Join(k.file.Sync(), k.file.Close()); err != nil {
 		err = k.store.latch.Fail(fmt.Errorf("sync %s: %w", k.path, err))
 	} else {
-		err = k.store.publish(id{k.meta.Term, k.meta.Index}, k.path)
+		k.meta.Size = int64(k.ended.bytes)
+		err = k.store.publish(k.meta, k.path)
 	}
 	if err != nil {
 		k.failed()
@@ -143,7 +144,8 @@ func (k *Sink) Cancel() error {
 
 // publish renames a finished snapshot to its final name. If the leader has sent a newer snapshot in
 // the meantime, the finished one is discarded.
-func (s *Store) publish(n id, temporary string) error {
+func (s *Store) publish(meta *raft.SnapshotMeta, temporary string) error {
+	n := id{meta.Term, meta.Index}
 	s.publishing <- struct{}{}
 	defer func() { <-s.publishing }()
 	newest, err := s.state()
@@ -164,6 +166,8 @@ func (s *Store) publish(n id, temporary string) error {
 	}
 	s.mu.Lock()
 	s.mu.newest = n
+	s.mu.meta = meta
+	s.mu.damage = nil
 	s.mu.Unlock()
 	if err := s.removeBelow(n); err != nil {
 		// A leftover snapshot is harmless. List ignores it, and the next start removes it.

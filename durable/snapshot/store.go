@@ -18,17 +18,19 @@ import (
 	"github.com/thronggrid/throng/grid/core/clock"
 )
 
-// Options configures a Store. All fields except Logger are required.
+// Options configures a Store. All fields except Logger and Damaged are required.
 type Options struct {
 	FS    vfs.FS
 	Dir   string // the data directory; the files live in Dir/snapshots/<group>
 	Group uint32
 	Clock clock.Clock // measures snapshot duration
 
-	// Fatal is called once, on any goroutine, with the first I/O failure or corruption. The Store's
-	// methods then return that error. Fatal is not called for failures while the Store is being
-	// opened.
+	// Fatal is called once, on any goroutine, with the first failure to write. The Store's methods
+	// then return that error.
 	Fatal func(error)
+	// Damaged is called on any goroutine when a reader first finds the newest snapshot unreadable.
+	// A new snapshot ends that.
+	Damaged func(error)
 
 	Logger *slog.Logger // nil disables logging
 }
@@ -40,8 +42,10 @@ type Store struct {
 	latch   *disk.Latch
 
 	mu struct {
-		sync.Mutex    // never held while a file is read or written
-		newest     id // the snapshot that List returns, or zero if there is none
+		sync.Mutex                    // never held while a file is read or written
+		newest     id                 // the snapshot that List returns, or zero if there is none
+		meta       *raft.SnapshotMeta // of that snapshot
+		damage     error              // why it cannot be read, or nil
 	}
 	// publishing serializes renaming and removing snapshots. It is a channel because it is held
 	// during I/O, and the fake clock in tests (testing/synctest) does not advance while a goroutine
@@ -84,6 +88,7 @@ func Open(o Options) (*Store, error) {
 	if err := f.Close(); err != nil {
 		return nil, fmt.Errorf("close %s: %w", f.path, err)
 	}
+	s.mu.meta = &f.meta
 	return s, s.removeBelow(s.mu.newest)
 }
 
@@ -150,21 +155,14 @@ func (s *Store) Create(
 	})
 }
 
-// List returns only the newest snapshot, if there is one.
+// List returns only the newest snapshot, if there is one. It reads no file.
 func (s *Store) List() ([]*raft.SnapshotMeta, error) {
-	for {
-		newest, err := s.state()
-		if err != nil || newest == (id{}) {
-			return nil, err
-		}
-		m, r, err := s.Open(newest.String())
-		if err == nil {
-			return []*raft.SnapshotMeta{m}, r.Close()
-		}
-		if now, failed := s.state(); failed != nil || now == newest {
-			return nil, err
-		} // A newer snapshot replaced the one that we tried to open, so retry.
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err := s.latch.Err(); err != nil || s.mu.meta == nil {
+		return nil, err
 	}
+	return []*raft.SnapshotMeta{new(*s.mu.meta)}, nil
 }
 
 func (s *Store) state() (newest id, err error) {

@@ -31,6 +31,8 @@ type Options struct {
 	// Admits reports whether transactions may begin and be acknowledged on a server, given its
 	// Server.ID. It must be quick. If it is nil, the store uses any server that accepts writes.
 	Admits func(server string) bool
+	// CheckWrite, if set, returns an error while Store.Update must be refused. It must be quick.
+	CheckWrite func() error
 
 	// LookUp returns the addresses of a host name. If it is nil, the system's resolver is used.
 	LookUp func(ctx context.Context, name string) ([]string, error)
@@ -135,5 +137,10 @@ func (s *Store) View(ctx context.Context, f func(record.Reader) error) error {
 
 // Update implements record.Store.
 func (s *Store) Update(ctx context.Context, f func(record.Tx) error) error {
+	if s.options.CheckWrite != nil {
+		if err := s.options.CheckWrite(); err != nil {
+			return err
+		}
+	}
 	return s.run(ctx, new(needs), func(x *tx) error { return f(x) })
 }

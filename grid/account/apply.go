@@ -99,6 +99,7 @@ var commands = grid.Handlers[*Accounts]{
 	kindRecreate:       grid.Action((*Accounts).recreate),
 	kindImport:         (*Accounts).applyImport,
 	kindRestore:        grid.Action((*Accounts).restore),
+	kindReinstate:      grid.Action((*Accounts).reinstate),
 	kindSetVerified:    changing((*Accounts).setVerified),
 	kindDisplace:       grid.Action((*Accounts).displace),
 	kindBarrier:        grid.Action(func(*Accounts, *grid.Turn, struct{}) error { return nil }),

@@ -5,10 +5,13 @@ package account
 import (
 	"bytes"
 	"math"
+	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/event"
+	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/pack"
+	"github.com/thronggrid/throng/grid/record"
 )
 
 // append appends r to b as a msgpack array.
@@ -502,6 +505,87 @@ func (findQuery) Codec() pack.Codec[findQuery] {
 	}
 }
 
+// table returns t with the key and the columns of change.
+func (r change) table(t record.Table) *record.Table {
+	t.Key = append(t.Key, record.Column{Name: "user_id", Type: record.TypeUUID})
+	t.Columns = append(t.Columns, record.Column{Name: "changed", Type: record.TypeInt})
+	return &t
+}
+
+// key returns the key of the row that stores r.
+func (r *change) key() []record.Value {
+	return []record.Value{
+		record.UUID(r.user),
+	}
+}
+
+// row returns the row that stores r.
+func (r *change) row() *record.Row {
+	return &record.Row{
+		Key: r.key(),
+		Columns: []record.Value{
+			record.Int(r.at),
+		},
+		Doc: r.appendDocument(nil),
+	}
+}
+
+// changeOf decodes a row's key and columns. A nil row gives the zero value.
+func changeOf(row *record.Row) (r change) {
+	if row == nil {
+		return r
+	}
+	r.user = row.Key[0].UUID()
+	r.at = row.Columns[0].Int()
+	return r
+}
+
+// appendDocument appends the document of the row that stores r.
+func (r *change) appendDocument(b []byte) []byte {
+	n := 1
+	if !(len(r.encoded) > 0) {
+		n--
+	}
+	if n == 0 {
+		return b
+	}
+	b = pack.AppendMap(slices.Grow(b, 17+len(r.encoded)), n)
+	if len(r.encoded) > 0 {
+		b = pack.AppendString(b, "account")
+		b = pack.AppendBytes(b, r.encoded)
+	}
+	return b
+}
+
+// decodeDocument sets the fields that a document holds, and skips unknown ones.
+func (r *change) decodeDocument(doc []byte) (err error) {
+	if len(doc) == 0 {
+		return nil
+	}
+	in := new(pack.NewCursor(doc))
+	for range in.Map() {
+		switch string(in.String()) {
+		case "account":
+			r.encoded = bytes.Clone(in.Bytes())
+		default:
+			in.Skip()
+		}
+	}
+	return in.Done()
+}
+
+// parseChange decodes a row with its document. A nil row gives the zero value.
+func parseChange(row *record.Row) (r change, err error) {
+	if row == nil {
+		return r, nil
+	}
+	r = changeOf(row)
+	if err = r.decodeDocument(row.Doc); err != nil {
+		err = fault.New(fault.Internal, "decode the account row %v: %v", row.Key, err)
+	}
+	return r, err
+}
+
 // appendReclaimReply appends r to b as a msgpack array.
 func appendReclaimReply(b []byte, r reclaimReply) []byte {
 	b = pack.AppendArray(b, 1)
@@ -602,6 +686,36 @@ func (MoveLoginReply) Codec() pack.Codec[MoveLoginReply] {
 		Parse: func(b []byte) (r MoveLoginReply, err error) {
 			in := pack.NewCursor(b)
 			return decodeMoveLoginReply(&in)
+		},
+	}
+}
+
+// appendReinstateCommand appends r to b as a msgpack array.
+func appendReinstateCommand(b []byte, r reinstateCommand) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendBytes(b, r.user[:])
+	b = pack.AppendBytes(b, []byte(r.row))
+	return b
+}
+
+// decodeReinstateCommand decodes one reinstateCommand, skipping any fields that a later version added.
+func decodeReinstateCommand(in *pack.Cursor) (r reinstateCommand, err error) {
+	more := in.Fields(2)
+	if r.user, err = grid.ReadID(in); err != nil {
+		return r, err
+	}
+	r.row = string(in.Bytes())
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (reinstateCommand) Codec() pack.Codec[reinstateCommand] {
+	return pack.Codec[reinstateCommand]{
+		Append: appendReinstateCommand,
+		Parse: func(b []byte) (r reinstateCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeReinstateCommand(&in)
 		},
 	}
 }

@@ -37,6 +37,8 @@ var Feature = grid.Feature{
 		{Kind: kindImport, Name: "account.import", Write: true, Idempotent: true, Since: 3},
 		{Kind: kindDisplace, Name: "account.displace", Write: true, Since: 3},
 		{Kind: kindRestore, Name: "account.restore", Write: true, Since: restoreLevel},
+		{Kind: kindReinstate, Name: "account.reinstate", Write: true, Frees: true,
+			Idempotent: true, Since: reinstateLevel},
 		{Kind: kindSetVerified, Name: "account.set_verified", Write: true, Since: restoreLevel},
 		{Kind: kindRehash, Name: "account.rehash", Write: true, Idempotent: true, Since: 3},
 		{Kind: kindSetMuted, Name: "account.set_muted", Write: true, Frees: true,

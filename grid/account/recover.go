@@ -190,6 +190,7 @@ func (a *Accounts) recreate(t *grid.Turn, r claim) error {
 	x.setCreation(-t.Stamp)
 	x.endLogins(t.Stamp)
 	a.setAccount(t, x)
+	t.AccountChanged(x.User) // the Recorder's copy says that it is deleted
 	t.Events().Add(accountCreated, event.ID(x.User), event.Text(x.Username), event.Text("import"))
 	return nil
 }

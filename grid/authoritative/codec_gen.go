@@ -797,6 +797,15 @@ func (r *savedMatch) append(b []byte) []byte {
 	if len(r.taskList.tasks) > 0 {
 		n = 29
 	}
+	if r.standing.savedAt != 0 {
+		n = 30
+	}
+	if r.standing.hasWritten {
+		n = 31
+	}
+	if len(r.standing.waitsFor) > 0 {
+		n = 32
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendInt(b, r.tick)
 	b = pack.AppendString(b, r.label)
@@ -950,6 +959,15 @@ func (r *savedMatch) append(b []byte) []byte {
 		for i15 := range r.taskList.tasks {
 			b = r.taskList.tasks[i15].append(b)
 		}
+	}
+	if n > 29 {
+		b = pack.AppendInt(b, r.standing.savedAt)
+	}
+	if n > 30 {
+		b = pack.AppendBool(b, r.standing.hasWritten)
+	}
+	if n > 31 {
+		b = pack.AppendString(b, r.standing.waitsFor)
 	}
 	return b
 }
@@ -1219,6 +1237,18 @@ func (r *savedMatch) decode(in *pack.Cursor) (err error) {
 																								list15 = append(list15, e15)
 																							}
 																							r.taskList.tasks = list15
+																							if more >= 1 {
+																								more -= 1
+																								r.standing.savedAt = in.Int()
+																								if more >= 1 {
+																									more -= 1
+																									r.standing.hasWritten = in.Bool()
+																									if more >= 1 {
+																										more -= 1
+																										r.standing.waitsFor = string(in.String())
+																									}
+																								}
+																							}
 																						}
 																					}
 																				}

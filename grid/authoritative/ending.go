@@ -149,6 +149,9 @@ func (x *settler) remove(c *change) error {
 	if errors.Is(err, errDeposed) {
 		x.l.lease.awaitHandOver()
 	}
+	if err == nil {
+		x.l.past.logEnd()
+	}
 	return err
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/meter"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/presence"
+	"github.com/thronggrid/throng/grid/record/steplog"
 )
 
 // Cluster gives a Host leadership information and a way to reach other hosts. No method blocks.
@@ -57,6 +58,10 @@ type Options struct {
 	// SessionGrace is how long a session outlasts its connection.
 	SessionGrace time.Duration
 	Grace        time.Duration // how long End lets a pinned match go on
+	// Past keeps restored matches from repeating their payments. It may be nil.
+	Past *steplog.Past
+	// IsHindered, if set, reports whether other nodes can do work that this one must refuse.
+	IsHindered func() bool
 	// Closure, if set, returns when to tell matches of a maintenance and when it starts, or zeros.
 	Closure   func() (warn, starts int64)
 	InputsMax int // a session's queued messages; 0 means InputsPerPlayerMax

@@ -57,6 +57,7 @@ type loop struct {
 	steps   steps
 	tasks   tasks
 	settler settler
+	past    past
 }
 
 // errNotOwner stops the local loop because this node no longer owns the match. It does not end the
@@ -84,6 +85,7 @@ func newLoop(h *Host, r record) *loop {
 	l.keeper.l = l
 	l.steps.l = l
 	l.settler.l = l
+	l.past.l = l
 	return l
 }
 

@@ -13,7 +13,7 @@ import (
 // These loads rank the places that should not get a match, from the least bad one.
 const (
 	loadAvoided = math.MaxInt64 - 2 + iota // the slot is about to move
-	loadSilent                             // the node does not respond
+	loadSilent                             // the node does not respond, or is hindered
 	loadUnable                             // the node does not have the handler
 )
 
@@ -117,6 +117,8 @@ func (h *Host) loadFor(id grid.ID, module string) int64 {
 	switch {
 	case canCheckModule && !h.Has(module):
 		return loadUnable
+	case h.IsHindered != nil && h.IsHindered():
+		return loadSilent
 	case h.pins[grid.SlotOf(match.Key(id))].avoided.Load() > h.Clock.Micros():
 		return loadAvoided
 	}

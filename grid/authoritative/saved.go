@@ -49,6 +49,7 @@ type savedMatch struct {
 	earlier  []byte       `codec:"omitempty,view"` // the steps between state and step
 	signals  []pastSignal `codec:"omitempty"`
 	taskList `codec:"inline"`
+	standing `codec:"inline"`
 }
 
 // savedSeats is the part of a savedMatch that the list of present players does not imply.
@@ -89,6 +90,7 @@ func (l *loop) saved(state []byte) *savedMatch {
 	}
 	if l.host.slots().AtLevel(plainStepsLevel) {
 		m.signals = l.signals.past
+		m.standing = l.past.now()
 	}
 	m.addMembers(l)
 	m.addSeats(l)
@@ -133,6 +135,9 @@ func (l *loop) encodeFailure() []byte {
 			attempts: job.AttemptsMax,
 			failure:  "the match has paid since its state could last be saved"}
 		l.steps.prepareToStore(m.step)
+	}
+	if l.host.slots().AtLevel(plainStepsLevel) {
+		m.standing = l.past.now()
 	}
 	return m.append(nil)
 }
@@ -215,7 +220,12 @@ func (l *loop) restore(saved []byte) error {
 	// Before the check below, because a match that has ended needs its state and step to settle.
 	l.steps.restore(&m, in.Rest())
 	queuesErr := m.restoreQueues(l)
-	if err := cmp.Or(endErrors[m.ending.Cause], membersErr, queuesErr); err != nil {
+	l.past.standing = m.standing
+	pastErr := l.past.check()
+	if errors.Is(pastErr, errNotOwner) {
+		return pastErr
+	}
+	if err := cmp.Or(endErrors[m.ending.Cause], pastErr, membersErr, queuesErr); err != nil {
 		return err
 	}
 	if err := m.restoreHandler(l); err != nil {

@@ -110,6 +110,7 @@ func (x *settler) saveLastState() bool {
 // settle closes the match and runs Ended, until the record is deleted or another node continues.
 func (x *settler) settle() {
 	s := x.l.steps.current
+	x.l.past.hold(s)
 	closeNow := x.closeSoon()
 	defer closeNow()
 	for s.attempts < job.AttemptsMax {

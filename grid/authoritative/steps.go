@@ -237,6 +237,7 @@ func (x *steps) finish(s *step, hasWritten bool, result error) {
 	}
 	x.start = undoPoint{}
 	x.hasPaidSince = x.hasPaidSince || hasWritten
+	l.past.hasWritten = l.past.hasWritten || hasWritten
 	if hasWritten && s.isPlain { // a crash then needs to repeat nothing
 		x.earlier.close()
 		l.keeper.hurry()
@@ -323,8 +324,8 @@ func (x *steps) openRun(s *step) (*job.Run, *job.Journal) {
 	x.prepareToStore(s)
 	// A plain match would rather fail a call than stand still. If that would end the match, the
 	// step is interrupted, and waits in its next run.
-	journal := &job.Journal{ID: s.id, Entries: s.history, IsOwner: l.lease.leads,
-		IsImpatient: s.isPlain && !x.isRepeating}
+	journal := &job.Journal{ID: s.id, Owner: l.host.Past.Owner(l.record.ID), Entries: s.history,
+		IsOwner: l.lease.leads, IsImpatient: s.isPlain && !x.isRepeating}
 	journal.Store = x.storer(s, journal)
 	if x.earlier.isReplaying {
 		journal.Store = func([]byte) error { return errDiverged }

@@ -70,7 +70,7 @@ func (x *settler) keepUnsettled(s *step) {
 	defer l.host.unsettled.Add(-1)
 	l.code.dropHandler()
 	x.describeUnsettled(s)
-	l.log().Error("a match is unsettled, because its ended keeps failing; "+
+	l.log().Error("a match is unsettled, because its ended keeps failing or was restored; "+
 		"see 'throng admin unsettled list'", "error", s.failure)
 	for x.awaitOperator(s, 24*time.Hour) {
 	}

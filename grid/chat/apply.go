@@ -29,6 +29,7 @@ var commands = grid.Handlers[*Channels]{
 	kindRecall:   grid.Action((*Channels).recall),
 	kindRelease:  grid.Command((*Channels).release),
 	kindExpire:   grid.Action((*Channels).expire),
+	kindRecover:  grid.Action((*Channels).recover),
 }
 
 // Apply executes one chat command deterministically, and appends the reply to the out buffer. On

@@ -3,6 +3,7 @@
 package chat
 
 import (
+	"bytes"
 	"cmp"
 
 	"github.com/thronggrid/throng/grid"
@@ -683,6 +684,46 @@ func DecodeEnvelopeEvent(in *pack.Cursor) (r EnvelopeEvent, err error) {
 	r.Envelope = string(in.String())
 	err = in.End(more)
 	return r, err
+}
+
+// appendRecoverCommand appends r to b as a msgpack array.
+func appendRecoverCommand(b []byte, r recoverCommand) []byte {
+	b = pack.AppendArray(b, 3)
+	b = pack.AppendBytes(b, []byte(r.key))
+	b = pack.AppendUint(b, r.first)
+	b = pack.AppendArray(b, len(r.newest))
+	for i := range r.newest {
+		b = pack.AppendBytes(b, r.newest[i])
+	}
+	return b
+}
+
+// decodeRecoverCommand decodes one recoverCommand, skipping any fields that a later version added.
+func decodeRecoverCommand(in *pack.Cursor) (r recoverCommand, err error) {
+	more := in.Fields(3)
+	r.key = string(in.Bytes())
+	r.first = in.Uint()
+	count := in.Array()
+	var list [][]byte
+	for range count {
+		var e []byte
+		e = bytes.Clone(in.Bytes())
+		list = append(list, e)
+	}
+	r.newest = list
+	err = in.End(more)
+	return r, err
+}
+
+// Codec returns the type's encoder and decoders; see pack.CodecOf.
+func (recoverCommand) Codec() pack.Codec[recoverCommand] {
+	return pack.Codec[recoverCommand]{
+		Append: appendRecoverCommand,
+		Parse: func(b []byte) (r recoverCommand, err error) {
+			in := pack.NewCursor(b)
+			return decodeRecoverCommand(&in)
+		},
+	}
 }
 
 // appendSendReply appends r to b as a msgpack array.

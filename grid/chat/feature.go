@@ -38,6 +38,8 @@ var Feature = grid.Feature{
 			Since: 3},
 		{Kind: kindExpire, Name: "chat.expire", Write: true, Idempotent: true, Frees: true,
 			Since: expiryLevel},
+		{Kind: kindRecover, Name: "chat.recover", Write: true, Idempotent: true, Frees: true,
+			Since: recoverLevel},
 	},
 	State:  grid.StateOf(New, Decode),
 	Things: [2]string{"channels", "messages"},

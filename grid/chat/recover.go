@@ -2,8 +2,10 @@ package chat
 
 import (
 	"cmp"
+	"context"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/fault"
 )
 
 // changesAhead is a safety margin that recovery adds to a channel's revision counter. Recovery
@@ -83,6 +85,40 @@ func (c *Channels) Recover(key string, first uint64, newest [][]byte) error {
 	c.byKey.Set(key, x)
 	c.updateIndexes(x)
 	return nil
+}
+
+const (
+	kindRecover  grid.Kind = 0x049c
+	recoverLevel           = 8
+)
+
+//codec:generate command
+type recoverCommand struct {
+	key    string `codec:"bytes"`
+	first  uint64
+	newest [][]byte
+}
+
+// RecoverRunning does the work of Channels.RecoverEvicted and Channels.Recover in a running
+// cluster.
+func RecoverRunning(
+	ctx context.Context, calls grid.Calls, key string, first uint64, newest [][]byte,
+) error {
+	_, err := calls.Repeat(ctx, grid.SlotOf([]byte(key)), kindRecover,
+		appendRecoverCommand(nil, recoverCommand{key, first, newest}))
+	return err
+}
+
+func (c *Channels) recover(_ *grid.Turn, r recoverCommand) error {
+	for _, row := range r.newest { // first, because a command that fails must change nothing
+		if _, err := parse(row); err != nil {
+			return fault.New(fault.InvalidArgument, "an archived message is invalid")
+		}
+	}
+	if len(r.newest) == 0 || c.RecoverEvicted(r.key) {
+		return nil
+	}
+	return c.Recover(r.key, r.first, r.newest)
 }
 
 // mergeTail merges an archived message into its in-memory copy. It marks the message as archived,

@@ -36,8 +36,8 @@ const (
 
 // The handler names of the jobs that slots schedule. A job's subject is the match id.
 const (
-	JobDue   = job.TurnDue  // a match has pending work; the handler must call Settle
-	JobEnded = "turn_ended" // scheduled once, when the match ends
+	JobDue   = job.TurnDue   // a match has pending work; the handler must call Settle
+	JobEnded = job.TurnEnded // scheduled once, when the match ends
 )
 
 // The client operations on turn-based matches. All are safe to retry.

@@ -101,6 +101,11 @@ func (a Amounts) ChangeTo(target Amounts) Amounts {
 // package record/commit implement it.
 type accountChecker interface{ CheckAccount(user grid.ID) error }
 
+// paymentLog is a transaction that records the payments of steps, for the case of a rollback.
+type paymentLog interface {
+	NotePayment(function string, user grid.ID, amounts map[string]int64)
+}
+
 // update applies wallet changes in a transaction.
 func (l limits) update(tx record.Tx, now int64, u updateCommand) (reply UpdateReply, _ error) {
 	changes := u.changes
@@ -148,6 +153,9 @@ func (l limits) update(tx record.Tx, now int64, u updateCommand) (reply UpdateRe
 			}
 		}
 		c.emitEvent(event.Of(tx), entries[i].Number, amounts[i])
+		if log, can := tx.(paymentLog); can {
+			log.NotePayment(u.function, c.User, c.Amounts)
+		}
 	}
 	for i := range changes {
 		user := changes[i].User

@@ -375,8 +375,8 @@ func (c *Cluster) checkDigests() {
 		}
 		c.add(StatusCritical, "digests", "the replicas of "+name+" differ, as "+
 			"'throng admin shards --digests' shows", "this is a bug or faulty memory: take a "+
-			"backup, empty the data directory of the differing node, let it rejoin, and "+
-			"report the problem")
+			"backup, keep the data directory of the differing node aside, let it rejoin with an "+
+			"empty one, and report the problem")
 	}
 }
 

@@ -11,10 +11,11 @@ import (
 )
 
 // HostMatches creates the host for this node's authoritative matches and subscribes it to cluster
-// events. It sets o.Cluster and o.Gateways. Call it after Join.
+// events. It sets o.Cluster, o.Gateways and o.IsHindered. Call it after Join.
 func (n *Node) HostMatches(o authoritative.Options) *authoritative.Host {
 	o.Cluster = hosts{n}
 	o.Gateways = n.Forwarder
+	o.IsHindered = n.Cluster.IsHindered
 	h := authoritative.NewHost(o)
 	n.matches.Store(h)
 	return h

@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 	"sync/atomic"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/metrics"
@@ -26,7 +28,7 @@ import (
 	"github.com/thronggrid/throng/shard/router"
 )
 
-// Options configures Open. All fields except AccountCacheBytes are required.
+// Options configures Open. All fields except the last two are required.
 type Options struct {
 	// Host configures the shard host. Open sets its Meta, Transport, Leads, OnIncoming and
 	// MayHandOver fields.
@@ -41,6 +43,8 @@ type Options struct {
 	PushesLost func(*grid.SlotSet)
 	// AccountCacheBytes is accountcache.Options.BytesMax.
 	AccountCacheBytes int64
+	// Recorder gets the accounts that change in the shards that this node leads.
+	Recorder *account.Recorder
 }
 
 // Node is a running node without its client protocols.
@@ -77,6 +81,7 @@ func Open(o Options) (*Node, error) {
 		}
 		return o.Host.MayLead == nil || o.Host.MayLead()
 	}
+	h.MayVoteWith = func(node uint32) bool { return n.member.Load().MayVoteWith(node) }
 	h.Fetch = n.fetch
 	h.OnIncoming = n.slotArriving
 	h.MayHandOver = n.eachSlot((*authoritative.Host).End)
@@ -103,9 +108,25 @@ func Open(o Options) (*Node, error) {
 			BytesMax: o.AccountCacheBytes}
 		n.accounts = accountcache.NewCache(o)
 		n.invalidator = accountcache.NewInvalidator(o)
-		n.Shards.UseInvalidate(n.invalidator.Invalidate)
+	}
+	if n.invalidator != nil || o.Recorder != nil {
+		n.Shards.UseInvalidate(n.accountsChanged)
 	}
 	return n, nil
+}
+
+// accountsChanged implements host.Invalidate. The caches come first, because their order matters.
+func (n *Node) accountsChanged(group int, term uint64, users []grid.ID, done func(ok bool)) {
+	record := done
+	if r := n.options.Recorder; r != nil && len(users) > 0 {
+		changed := slices.Clone(users)
+		record = func(ok bool) { r.Note(changed, func() { done(ok) }) }
+	}
+	if n.invalidator == nil {
+		record(true)
+		return
+	}
+	n.invalidator.Invalidate(group, term, users, record)
 }
 
 func (n *Node) fetch(node uint32, want files.Want) io.Reader {

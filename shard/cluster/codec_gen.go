@@ -197,13 +197,199 @@ func (reportRequest) Codec() pack.Codec[reportRequest] {
 }
 
 // append appends r to b as a msgpack array.
+func (r *inventory) append(b []byte) []byte {
+	n := 3
+	if r.number != 0 {
+		n = 4
+	}
+	if r.isBehind {
+		n = 5
+	}
+	if len(r.runs) > 0 {
+		n = 6
+	}
+	if len(r.leads) > 0 {
+		n = 7
+	}
+	if len(r.peers) > 0 {
+		n = 8
+	}
+	if r.incarnation != 0 {
+		n = 9
+	}
+	if len(r.yourVotes) > 0 {
+		n = 10
+	}
+	if len(r.retired) > 0 {
+		n = 11
+	}
+	if r.wasBehind {
+		n = 12
+	}
+	b = pack.AppendArray(b, n)
+	b = pack.AppendUint(b, uint64(r.generation))
+	b = pack.AppendArray(b, len(r.reaches))
+	for i := range r.reaches {
+		b = pack.AppendUint(b, uint64(r.reaches[i]))
+	}
+	b = pack.AppendArray(b, len(r.tails))
+	for i2 := range r.tails {
+		b = appendTail(b, r.tails[i2])
+	}
+	if n > 3 {
+		b = pack.AppendUint(b, uint64(r.number))
+	}
+	if n > 4 {
+		b = pack.AppendBool(b, r.isBehind)
+	}
+	if n > 5 {
+		b = pack.AppendArray(b, len(r.runs))
+		for i3 := range r.runs {
+			b = pack.AppendUint(b, uint64(r.runs[i3]))
+		}
+	}
+	if n > 6 {
+		b = pack.AppendArray(b, len(r.leads))
+		for i4 := range r.leads {
+			b = pack.AppendUint(b, uint64(r.leads[i4]))
+		}
+	}
+	if n > 7 {
+		b = appendPeers(b, r.peers)
+	}
+	if n > 8 {
+		b = pack.AppendUint(b, r.incarnation)
+	}
+	if n > 9 {
+		b = pack.AppendArray(b, len(r.yourVotes))
+		for i5 := range r.yourVotes {
+			b = pack.AppendUint(b, uint64(r.yourVotes[i5]))
+		}
+	}
+	if n > 10 {
+		b = pack.AppendArray(b, len(r.retired))
+		for i6 := range r.retired {
+			b = pack.AppendUint(b, uint64(r.retired[i6]))
+		}
+	}
+	if n > 11 {
+		b = pack.AppendBool(b, r.wasBehind)
+	}
+	return b
+}
+
+// decode decodes one inventory, skipping any fields that a later version added.
+func (r *inventory) decode(in *pack.Cursor) (err error) {
+	*r = inventory{}
+	more := in.Fields(3)
+	r.generation = uint32(min(in.Uint(), math.MaxUint32))
+	r.reaches = readNumbers(in)
+	count := in.Array()
+	var list []host.Tail
+	for range count {
+		var e host.Tail
+		if e, err = readTail(in); err != nil {
+			return err
+		}
+		list = append(list, e)
+	}
+	r.tails = list
+	if more >= 1 {
+		more -= 1
+		r.number = uint32(min(in.Uint(), math.MaxUint32))
+		if more >= 1 {
+			more -= 1
+			r.isBehind = in.Bool()
+			if more >= 1 {
+				more -= 1
+				r.runs = readNumbers(in)
+				if more >= 1 {
+					more -= 1
+					r.leads = readNumbers(in)
+					if more >= 1 {
+						more -= 1
+						r.peers = readPeers(in)
+						if more >= 1 {
+							more -= 1
+							r.incarnation = in.Uint()
+							if more >= 1 {
+								more -= 1
+								r.yourVotes = readNumbers(in)
+								if more >= 1 {
+									more -= 1
+									r.retired = readNumbers(in)
+									if more >= 1 {
+										more -= 1
+										r.wasBehind = in.Bool()
+									}
+								}
+							}
+						}
+					}
+				}
+			}
+		}
+	}
+	err = in.End(more)
+	return err
+}
+
+// append appends r to b as a msgpack array.
+func (r *sentTail) append(b []byte) []byte {
+	b = pack.AppendArray(b, 6)
+	b = pack.AppendUint(b, uint64(r.Group))
+	b = pack.AppendUint(b, r.Current)
+	b = pack.AppendUint(b, r.Term)
+	b = pack.AppendUint(b, r.Index)
+	b = pack.AppendInt(b, r.At)
+	b = pack.AppendArray(b, len(r.Voters))
+	for i := range r.Voters {
+		b = pack.AppendUint(b, uint64(r.Voters[i]))
+	}
+	return b
+}
+
+// decode decodes one sentTail, skipping any fields that a later version added.
+func (r *sentTail) decode(in *pack.Cursor) (err error) {
+	*r = sentTail{}
+	more := in.Fields(6)
+	r.Group = int(min(in.Uint(), uint64(math.MaxInt32)))
+	r.Current = in.Uint()
+	r.Term = in.Uint()
+	r.Index = in.Uint()
+	r.At = in.Int()
+	r.Voters = readNumbers(in)
+	err = in.End(more)
+	return err
+}
+
+// append appends r to b as a msgpack array.
 func (r *joinReply) append(b []byte) []byte {
-	b = pack.AppendArray(b, 5)
+	n := 5
+	if r.rollback.To != 0 {
+		n = 6
+	}
+	if r.rollback.InPlace {
+		n = 7
+	}
+	if r.rollback.Holds {
+		n = 8
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendBytes(b, r.cluster[:])
 	b = pack.AppendUint(b, uint64(r.number))
 	b = appendPeers(b, r.peers)
 	b = pack.AppendUint(b, uint64(r.generation))
-	b = pack.AppendInt(b, r.setBackAt)
+	b = pack.AppendInt(b, r.rollback.At)
+	if n > 5 {
+		b = pack.AppendInt(b, r.rollback.To)
+	}
+	if n > 6 {
+		b = pack.AppendBool(b, r.rollback.InPlace)
+	}
+	if n > 7 {
+		b = pack.AppendBool(b, r.rollback.Holds)
+	}
 	return b
 }
 
@@ -219,7 +405,19 @@ func (r *joinReply) decode(in *pack.Cursor) (err error) {
 	r.generation = uint32(min(in.Uint(), math.MaxUint32))
 	if more >= 1 {
 		more -= 1
-		r.setBackAt = in.Int()
+		r.rollback.At = in.Int()
+		if more >= 1 {
+			more -= 1
+			r.rollback.To = in.Int()
+			if more >= 1 {
+				more -= 1
+				r.rollback.InPlace = in.Bool()
+				if more >= 1 {
+					more -= 1
+					r.rollback.Holds = in.Bool()
+				}
+			}
+		}
 	}
 	err = in.End(more)
 	return err
@@ -386,7 +584,11 @@ func decodeProblem(in *pack.Cursor) (r Problem, err error) {
 
 // append appends r to b as a msgpack array.
 func (r *recovery) append(b []byte) []byte {
-	b = pack.AppendArray(b, 4)
+	n := 4
+	if r.keptUntil != 0 {
+		n = 5
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, uint64(r.generation))
 	b = appendPeers(b, r.survivors)
 	b = pack.AppendArray(b, len(r.groups))
@@ -399,6 +601,9 @@ func (r *recovery) append(b []byte) []byte {
 		b = pack.AppendUint(b, r.groups[i].term)
 	}
 	b = pack.AppendInt(b, r.at)
+	if n > 4 {
+		b = pack.AppendInt(b, r.keptUntil)
+	}
 	return b
 }
 
@@ -430,71 +635,11 @@ func (r *recovery) decode(in *pack.Cursor) (err error) {
 	if more >= 1 {
 		more -= 1
 		r.at = in.Int()
-	}
-	err = in.End(more)
-	return err
-}
-
-// append appends r to b as a msgpack array.
-func (r *inventory) append(b []byte) []byte {
-	b = pack.AppendArray(b, 3)
-	b = pack.AppendUint(b, uint64(r.generation))
-	b = pack.AppendArray(b, len(r.reaches))
-	for i := range r.reaches {
-		b = pack.AppendUint(b, uint64(r.reaches[i]))
-	}
-	b = pack.AppendArray(b, len(r.tails))
-	for i2 := range r.tails {
-		b = appendTail(b, r.tails[i2])
-	}
-	return b
-}
-
-// decode decodes one inventory, skipping any fields that a later version added.
-func (r *inventory) decode(in *pack.Cursor) (err error) {
-	*r = inventory{}
-	more := in.Fields(3)
-	r.generation = uint32(min(in.Uint(), math.MaxUint32))
-	r.reaches = readNumbers(in)
-	count := in.Array()
-	var list []host.Tail
-	for range count {
-		var e host.Tail
-		if e, err = readTail(in); err != nil {
-			return err
+		if more >= 1 {
+			more -= 1
+			r.keptUntil = in.Int()
 		}
-		list = append(list, e)
 	}
-	r.tails = list
-	err = in.End(more)
-	return err
-}
-
-// append appends r to b as a msgpack array.
-func (r *sentTail) append(b []byte) []byte {
-	b = pack.AppendArray(b, 6)
-	b = pack.AppendUint(b, uint64(r.Group))
-	b = pack.AppendUint(b, r.Current)
-	b = pack.AppendUint(b, r.Term)
-	b = pack.AppendUint(b, r.Index)
-	b = pack.AppendInt(b, r.At)
-	b = pack.AppendArray(b, len(r.Voters))
-	for i := range r.Voters {
-		b = pack.AppendUint(b, uint64(r.Voters[i]))
-	}
-	return b
-}
-
-// decode decodes one sentTail, skipping any fields that a later version added.
-func (r *sentTail) decode(in *pack.Cursor) (err error) {
-	*r = sentTail{}
-	more := in.Fields(6)
-	r.Group = int(min(in.Uint(), uint64(math.MaxInt32)))
-	r.Current = in.Uint()
-	r.Term = in.Uint()
-	r.Index = in.Uint()
-	r.At = in.Int()
-	r.Voters = readNumbers(in)
 	err = in.End(more)
 	return err
 }
@@ -791,4 +936,57 @@ func (slotsRequest) Codec() pack.Codec[slotsRequest] {
 			return r, err
 		},
 	}
+}
+
+// append appends r to b as a msgpack array.
+func (r *testimony) append(b []byte) []byte {
+	n := 3
+	if r.rollback.To != 0 {
+		n = 4
+	}
+	if r.rollback.InPlace {
+		n = 5
+	}
+	if r.rollback.Holds {
+		n = 6
+	}
+	b = pack.AppendArray(b, n)
+	b = r.yours.Append(b)
+	b = pack.AppendBool(b, r.isCopy)
+	b = pack.AppendInt(b, r.rollback.At)
+	if n > 3 {
+		b = pack.AppendInt(b, r.rollback.To)
+	}
+	if n > 4 {
+		b = pack.AppendBool(b, r.rollback.InPlace)
+	}
+	if n > 5 {
+		b = pack.AppendBool(b, r.rollback.Holds)
+	}
+	return b
+}
+
+// decode decodes one testimony, skipping any fields that a later version added.
+func (r *testimony) decode(in *pack.Cursor) (err error) {
+	*r = testimony{}
+	more := in.Fields(3)
+	if err = r.yours.Decode(in); err != nil {
+		return err
+	}
+	r.isCopy = in.Bool()
+	r.rollback.At = in.Int()
+	if more >= 1 {
+		more -= 1
+		r.rollback.To = in.Int()
+		if more >= 1 {
+			more -= 1
+			r.rollback.InPlace = in.Bool()
+			if more >= 1 {
+				more -= 1
+				r.rollback.Holds = in.Bool()
+			}
+		}
+	}
+	err = in.End(more)
+	return err
 }

@@ -16,8 +16,9 @@ type connections struct {
 }
 
 type connection struct {
-	up    bool
-	since int64 // time of the last state change, in µs
+	up          bool
+	since       int64  // time of the last state change, in µs
+	incarnation uint64 // the highest that has connected
 }
 
 // note records that the connection to a peer has changed state.
@@ -27,7 +28,14 @@ func (h *connections) note(e peer.Event, now int64) {
 	if h.by == nil {
 		h.by = make(map[uint32]connection)
 	}
-	h.by[e.Node.Node()] = connection{e.State == peer.Up, now}
+	incarnation := max(h.by[e.Node.Node()].incarnation, e.Node.Incarnation())
+	h.by[e.Node.Node()] = connection{e.State == peer.Up, now, incarnation}
+}
+
+func (h *connections) incarnation(node uint32) uint64 {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.by[node].incarnation
 }
 
 // connected returns the nodes that there is a connection to.

@@ -15,6 +15,7 @@
 //	           Its time follows the clock that a majority shares (clocks.go)
 //	suspect    every node asks the others about a node that it has lost (exits.go)
 //	repair     every node fetches its damaged files from the others (repair.go, copies.go)
+//	witness    every node advances its timeline, and remembers the others' (witness.go)
 //	reconcile  the meta leader proposes the commands from meta.Plan and balances leaders
 //
 // A crash is safe at any point: the next round starts from the topology again, and the topology
@@ -31,6 +32,8 @@
 //	single node, Bootstrap     keeps its data and lets other nodes join
 //	existing directory         continues as the same node; until it is registered it also
 //	                           probes the Join addresses, because peers may have moved
+//	older than its last run    learns by which logs to vote, and restarts (catch_up.go)
+//	damaged snapshot           replaces the replica once a good copy runs (snapshots.go)
 //
 // Each start registers with the meta group (meta.Start), which marks the node's earlier
 // incarnations as dead. Ready waits for that and for all shards to have a leader.
@@ -70,6 +73,8 @@
 //	    lease, counting from when the heartbeat was sent. It stays alive while a majority
 //	    confirms that no meta leader serves (vacancy.go).
 //	I5  No group starts while any survivor of a recovery may still be in the old generation.
+//	I6  Two nodes take part in an election together only after each has heard what the other
+//	    knows of its past. A node that has gone back never votes by its own log.
 //
 // # Ownership
 //

@@ -17,6 +17,9 @@ const (
 	judgeEvery = 500 * time.Millisecond
 	// A finding must hold for settleRounds before the node acts, so that a pause changes nothing.
 	settleRounds = 3
+	// hinderedRounds is longer, because the nodes notice the start and the end of a database outage
+	// up to three seconds apart.
+	hinderedRounds = 8
 )
 
 // judge is the state of keepJudging.
@@ -29,6 +32,7 @@ type judge struct {
 	outside  finding // see fitness.View.Outside
 	excluded finding // see fitness.View.Excludes
 	rounds   int
+	hindered int // rounds in a row; see fitness.Reports.IsAloneHindered
 }
 
 // verdict is the immutable result of a round.
@@ -37,6 +41,7 @@ type verdict struct {
 	clock    clockVerdict
 	problems []Problem
 	excluded bool // the node takes no players and sends no heartbeats
+	hindered bool // see fitness.Report
 }
 
 // finding is a condition that changes only after several rounds have contradicted it.
@@ -88,6 +93,7 @@ func (n *Node) judgeRound() {
 	stallProblems := n.judgeStalls(own)
 	own.Serving = n.ready.reached.Load() && !j.excluded.holds && all.HasQuorum(self, t.Meta.Voters)
 	diskProblems := n.judgeDisk(own, all)
+	n.judgeHindrances(own, all)
 	clocks, clockProblems := n.judgeClock(t, others, own)
 	n.restartInTurn(t, others, own)
 	n.gossip.publish(own)
@@ -96,7 +102,8 @@ func (n *Node) judgeRound() {
 	for i := range shards {
 		shards[i] = t.Shards[i].Voters
 	}
-	v := &verdict{View: fitness.NewView(all, t.Meta.Voters, shards), clock: clocks}
+	v := &verdict{View: fitness.NewView(all, t.Meta.Voters, shards), clock: clocks,
+		hindered: own.Hindered}
 	v.excluded = j.excluded.update(v.Excludes(self) && !j.clock.inGrace(), 1)
 	linkProblems := n.linkProblems(all, self)
 	v.problems = slices.Concat(clockProblems, linkProblems, diskProblems, stallProblems)
@@ -108,6 +115,24 @@ func (n *Node) judgeRound() {
 		n.handOver(v, self)
 	}
 }
+
+// judgeHindrances finds out whether other nodes could do the work that this one has to refuse.
+func (n *Node) judgeHindrances(own *fitness.Report, all fitness.Reports) {
+	if n.options.DatabaseDown != nil {
+		own.NoDatabase = n.options.DatabaseDown()
+	}
+	if n.options.Full != nil {
+		own.DiskLow, _ = n.options.Full()
+	}
+	n.judge.hindered++
+	if !all.IsAloneHindered(own.Node) {
+		n.judge.hindered = 0
+	}
+	own.Hindered = n.judge.hindered >= hinderedRounds
+}
+
+// IsHindered reports whether this node alone has no database or a low disk.
+func (n *Node) IsHindered() bool { return n.judge.verdict.Load().hindered }
 
 // handOver transfers each leadership for which there is a fitter node.
 func (n *Node) handOver(v *verdict, self uint32) {

@@ -99,6 +99,10 @@ func (n *Node) applyTopology(t *meta.Topology) error {
 			n.clock.AfterFunc(spacePause, n.kick)
 			continue
 		}
+		if errors.Is(err, errNoGoodCopy) {
+			n.clock.AfterFunc(copyPause, n.kick)
+			continue
+		}
 		if err != nil {
 			return err
 		}
@@ -143,7 +147,7 @@ func (n *Node) applyShard(number int, s *meta.Shard, current bool) error {
 		if s.Index == 0 && isPlaced {
 			founders = s.Replicas
 		}
-		err = n.host.Start(number, founders)
+		err = n.startReplica(number, founders)
 		if err != nil && !errors.Is(err, host.ErrRunning) { // a repair has restarted it
 			return fmt.Errorf("start the replica of shard %d: %w", number, err)
 		}

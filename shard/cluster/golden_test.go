@@ -93,6 +93,7 @@ func somePlan() recovery {
 	var l Loss
 	l.findLostGroups(twoOfFive(), fourShards())
 	l.recovery.generation, l.recovery.at = 1<<randomBits+5, 1<<50
+	l.recovery.keptUntil = 0 // see "plan/kept"
 	return l.recovery
 }
 
@@ -239,14 +240,17 @@ func TestRecordedReplies(t *testing.T) {
 	nodes := []peer.Node{{Number: 1, Address: "a:1"}, {Number: 300, Address: "b:2"}}
 	plan, replicas := somePlan(), twoOfFive()[0]
 	replicas.generation = plan.generation
+	kept := plan
+	kept.keptUntil = 1
 	job := slotsJob{checkpoint.Job{Run: grid.ID{1, 15: 2}, Rate: 1 << 20}, []grid.Slot{3, 4095}}
 	for name, got := range map[string][]byte{
+		"plan/kept": kept.append(nil),
 		"heartbeat": someBeat().append(nil),
 		"plan":      plan.append(nil),
 		"inventory": replicas.append(nil),
 		"job":       job.append(nil),
 		"joined": (&joinReply{cluster: grid.ID{1, 15: 2}, number: 3, peers: nodes, generation: 1 << 20,
-			setBackAt: 1 << 50}).append(nil),
+			rollback: host.Rollback{At: 1 << 50}}).append(nil),
 		"membership": (&membership{identity: meta.Identity{1, 15: 2}, cluster: grid.ID{3, 15: 4}, number: 5,
 			alone: true, peers: nodes, generation: 1 << 20}).append(nil),
 	} {

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid/core/clock"
+	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/shard/internal/fitness"
 	"github.com/thronggrid/throng/shard/peer"
 )
@@ -59,8 +61,12 @@ func (n *Node) poll(node uint32) {
 	if busy {
 		return
 	}
-	n.call(node, appendSubject(nil, aboutFitness, 0), func(body []byte, err error) {
+	request := n.testimonyFor(node).append(appendSubject(nil, aboutFitness, 1))
+	n.call(node, request, func(body []byte, err error) {
 		m, err := readFitness(body, err)
+		if err == nil {
+			n.witnesses.Witness(node, m.Reached)
+		}
 		now := n.clock.Micros()
 		g.mu.Lock()
 		defer g.mu.Unlock()
@@ -98,9 +104,17 @@ func readFitness(answer []byte, err error) (m fitness.Message, _ error) {
 func micros(n int64) time.Duration { return time.Duration(n) * time.Microsecond }
 
 // takePoll answers another node's poll.
-func (n *Node) takePoll(answer func([]byte)) {
+func (n *Node) takePoll(from uint32, in *pack.Cursor, fields int, answer func([]byte)) {
+	var t testimony // release 0.7.0 sends none
+	if fields > 0 {
+		if err := t.decode(in); err != nil {
+			answer(refused(fault.New(fault.InvalidArgument, "decode a testimony: %v", err)))
+			return
+		}
+	}
+	n.hear(from, &t)
 	g, now := &n.gossip, n.clock.Micros()
-	m := fitness.Message{System: clock.System(n.clock)}
+	m := fitness.Message{System: clock.System(n.clock), Reached: n.witnesses.Reached()}
 	g.mu.Lock()
 	m.Reports = append(m.Reports, g.own)
 	for _, o := range g.nodes {

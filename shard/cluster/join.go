@@ -10,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/shard/host"
 	"github.com/thronggrid/throng/shard/internal/chans"
 	"github.com/thronggrid/throng/shard/meta"
 	"github.com/thronggrid/throng/shard/peer"
@@ -31,9 +32,7 @@ type joinReply struct {
 	peers   []peer.Node `codec:"peers"`
 	// generation identifies the cluster's latest forced recovery.
 	generation uint32
-	// setBackAt is when the cluster was last rolled back to an earlier state, in µs. It is 0 if
-	// that never happened.
-	setBackAt int64
+	rollback   host.Rollback `codec:"inline"` // the cluster's latest one
 }
 
 // joinReply builds the reply to a joining node from the result of the meta.Join command.
@@ -46,13 +45,9 @@ func (n *Node) joinReply(answer []byte) []byte {
 	if err := r.Decode(reply); err != nil {
 		return refused(err)
 	}
-	setBackAt, err := n.host.RolledBackAt()
-	if err != nil {
-		return refused(err)
-	}
 	t := n.meta.Topology()
 	w := joinReply{cluster: t.Cluster, number: r.Number, peers: nodesOf(t, r.Number),
-		generation: n.self.generation, setBackAt: setBackAt}
+		generation: n.self.generation, rollback: *n.witnesses.rollback.Load()}
 	return done(w.append(nil))
 }
 
@@ -187,5 +182,6 @@ func (n *Node) joined(w *joinReply) error {
 	n.self.cluster, n.self.number, n.self.peers = w.cluster, w.number, w.peers
 	n.self.generation = w.generation
 	n.log.Info("joined the cluster", "node", w.number, "cluster", w.cluster.String())
-	return errors.Join(n.host.RecordRollback(w.setBackAt), n.storeMembership())
+	n.witnesses.rollback.Store(&w.rollback)
+	return errors.Join(n.host.RecordRollback(w.rollback), n.storeMembership())
 }

@@ -74,7 +74,7 @@ func (n *Node) keepAlive() {
 			n.agree(p)
 		case why := <-n.rejected:
 			late.stop()
-			n.reject(why)
+			n.end(n.reject(why))
 		case <-n.stop:
 			late.stop()
 			return
@@ -114,7 +114,7 @@ func (n *Node) register() {
 			n.liveness.registered.Store(true)
 			n.kick()
 		case superseded(err):
-			n.noteRejected(err)
+			n.noteBehind(false)
 		case isPermanent(err):
 			n.end(err)
 		default:

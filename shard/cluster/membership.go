@@ -103,6 +103,8 @@ func DescribeSetting(key string, value []byte) (string, error) {
 		err := parse("a recovery", value, r.decode)
 		return fmt.Sprintf("forced recovery %d, with %d survivors",
 			r.generation>>randomBits, len(r.survivors)), err
+	case keyTimeline:
+		return "the runs of this node, and the latest points of the others", nil
 	case keyRejected:
 		return "permanently rejected by the cluster: " + string(value), nil
 	default:

@@ -19,17 +19,18 @@ const (
 	aboutLastSeen  grid.Kind = 4  // request the age of each node's last heartbeat: [4]
 	aboutTransfer  grid.Kind = 5  // transfer leadership
 	aboutStatus    grid.Kind = 6  // request the node's status
-	aboutInventory grid.Kind = 7  // list the node's replicas for a forced recovery: [7]
+	aboutInventory grid.Kind = 7  // request the node's inventory: [7]
 	aboutRecovery  grid.Kind = 8  // ask the node to join a forced recovery: [8, encoded plan]
 	aboutAddress   grid.Kind = 9  // the node's number and address: [9]
 	aboutSlots     grid.Kind = 10 // the digests of a shard's slots
 	aboutCut       grid.Kind = 11 // a step of a backup
 	aboutReport    grid.Kind = 12 // request a report for the admin API
-	aboutFitness   grid.Kind = 13 // request a fitness.Message: [13]
+	aboutFitness   grid.Kind = 13 // request a fitness.Message: [13, testimony]
 	aboutProbe     grid.Kind = 14 // measure a sync of the disk: [14]
 	aboutVacancy   grid.Kind = 15 // request the time without a serving meta leader: [15]
 	aboutCopy      grid.Kind = 16 // request a piece of a replica's files
 	aboutSuspect   grid.Kind = 17 // ask whether a third node serves players: [17, its number]
+	aboutTimeline  grid.Kind = 18 // exchange testimonies: [18, the receiver's number, testimony]
 )
 
 // request is a struct that holds the fields of a request.

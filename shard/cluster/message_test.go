@@ -72,7 +72,7 @@ var someSlots = host.SlotDigests{Index: 300, All: []shard.SlotDigest{{Slot: 3, S
 func TestGolden(t *testing.T) {
 	order := transfer{group: 2, term: 300, to: 3}
 	w := joinReply{cluster: grid.ID{1}, number: 3, peers: []peer.Node{{Number: 1, Address: "a:1"}},
-		setBackAt: 7}
+		rollback: host.Rollback{At: 7}}
 	s := membership{identity: meta.Identity{1}, cluster: grid.ID{2}, number: 3, peers: w.peers}
 	id := func(first string) string { return "c410" + first + "000000000000000000000000000000" }
 	for name, c := range map[string]struct {
@@ -98,7 +98,7 @@ func TestGolden(t *testing.T) {
 func TestFieldsThatCameLater(t *testing.T) {
 	var w joinReply
 	err := parse("", []byte("\x94\xc4\x10ABCDEFGHIJKLMNOP\x03\x90\x05"), w.decode)
-	if err != nil || w.generation != 5 || w.setBackAt != 0 {
+	if err != nil || w.generation != 5 || w.rollback.At != 0 {
 		t.Errorf("a reply to a join: %+v, %v", w, err)
 	}
 	var r recovery
@@ -136,7 +136,7 @@ func FuzzMessage(f *testing.F) {
 	f.Add((&membership{number: 3}).append(nil))
 	f.Add((&recovery{generation: 1, groups: []recoveredGroup{{node: 1, term: 2}}}).append(nil))
 	f.Add((&recovery{generation: 1, at: 7}).append(nil))
-	f.Add((&joinReply{number: 3, setBackAt: 7}).append(nil))
+	f.Add((&joinReply{number: 3, rollback: host.Rollback{At: 7}}).append(nil))
 	f.Add(twoOfFive()[0].append(nil))
 	f.Add(appendSlotDigests(nil, &someSlots))
 	f.Fuzz(func(t *testing.T, data []byte) {

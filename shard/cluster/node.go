@@ -56,6 +56,8 @@ type Node struct {
 	cuts   chan cutRequest // backup requests
 	copies chan copyCall   // requests of other nodes' repairs
 
+	witnesses  witnesses
+	damaged    sync.Map // why a replica cannot start, by group; see startReplica
 	drops      drops
 	liveness   liveness
 	transfers  transfers
@@ -113,6 +115,9 @@ func (n *Node) open(ctx context.Context) error {
 	if err := errors.Join(n.checkRejected(), n.loadMembership(), n.loadRecovery()); err != nil {
 		return err
 	}
+	if err := n.openTimeline(); err != nil {
+		return err
+	}
 	n.startProbing()
 	n.peers.Serve(peer.Members, n.take)
 	n.peers.Watch(n.nodeChanged)
@@ -128,6 +133,7 @@ func (n *Node) open(ctx context.Context) error {
 		Generation: n.generation})
 	if n.generation > n.self.generation {
 		n.recovering.Store(true)
+		n.witnesses.areAsked.Store(true) // the operator has chosen the logs
 		n.running.Go(func() {
 			if err := n.recover(); err != nil {
 				n.end(err)
@@ -140,20 +146,37 @@ func (n *Node) open(ctx context.Context) error {
 			return err
 		}
 	}
+	n.askWitnesses(ctx)
+	n.witnesses.areAsked.Store(true)
 	return n.begin()
 }
 
-// begin connects to the peers and starts the meta replica and the membership goroutines.
+// begin connects to the peers and starts the meta replica and the membership goroutines. If that
+// needs other nodes first, it continues in the background.
 func (n *Node) begin() error {
-	n.connect(n.self.peers)
+	if n.witnesses.Status().IsBehind {
+		n.running.Go(func() { n.end(n.catchUp()) })
+		return nil
+	}
+	if err := n.storeTimeline(); err != nil {
+		return err
+	}
 	var founders []uint32
 	if n.founder() {
 		founders = []uint32{n.self.number}
 	}
-	if err := n.host.Start(host.MetaGroup, founders); err != nil {
+	n.connect(n.self.peers)
+	err := n.startReplica(host.MetaGroup, founders)
+	if errors.Is(err, errNoGoodCopy) {
+		n.ready.need(err)
+		n.running.Go(n.beginLater)
+		return nil
+	}
+	if err != nil {
 		return fmt.Errorf("start the meta group: %w", err)
 	}
 	n.liveness.begin(n)
+	n.running.Go(n.keepTimeline)
 	n.running.Go(n.followTable)
 	n.running.Go(n.follow)
 	n.running.Go(n.keepAlive)
@@ -171,6 +194,21 @@ func (n *Node) begin() error {
 	}
 	n.kick()
 	return nil
+}
+
+func (n *Node) beginLater() {
+	err := n.pauseUnlessRecovering(copyPause)
+	if err == nil {
+		// A node that is behind must not catch up with its connections open, or it would take
+		// itself for another process.
+		err = n.storeTimeline()
+	}
+	if err == nil {
+		err = n.begin()
+	}
+	if err != nil {
+		n.end(err)
+	}
 }
 
 // ensureNumber obtains a node number, if there is none yet, by joining or founding a cluster.
@@ -243,7 +281,7 @@ func (n *Node) FollowSetBack() { n.end(ErrSetBack) }
 // Done is closed when the node cannot go on; Err explains why.
 func (n *Node) Done() <-chan struct{} { return n.ended.done }
 
-// Err returns ErrDead, ErrSetBack, ErrRemoved or ErrRecovering once Done is closed.
+// Err returns the reason, such as ErrDead or ErrRemoved, once Done is closed.
 func (n *Node) Err() error { return n.ended.err }
 
 // Close stops the membership goroutines. The caller closes the host and the peers.

@@ -11,6 +11,7 @@ import (
 	"github.com/thronggrid/throng/shard/host"
 	"github.com/thronggrid/throng/shard/meta"
 	"github.com/thronggrid/throng/shard/peer"
+	"github.com/thronggrid/throng/shard/timeline"
 )
 
 // Options configures a node's cluster membership.
@@ -84,6 +85,11 @@ type Options struct {
 	PublicURL string
 	// Report, if set, answers Gather. It is called concurrently and must not block.
 	Report func(topic string, request []byte) ([]byte, error)
+	// Recorded returns the node's point in the database, or zero if that cannot be read. It is nil
+	// without a database.
+	Recorded func(context.Context, timeline.Row) timeline.Point
+	// HoldsRestored becomes host.Rollback.Holds if this node finds that its cluster has gone back.
+	HoldsRestored bool
 	// Checkpoints writes this node's part of each checkpoint. It is nil without a database.
 	Checkpoints CheckpointWriter
 }
@@ -106,3 +112,9 @@ var (
 	ErrRemoved = errors.New("the cluster has removed this node: to let it join again, " +
 		"start it with an empty data directory and --join")
 )
+
+// NeedsRestart reports whether a node that has stopped with err should be started again.
+func NeedsRestart(err error) bool {
+	return errors.Is(err, ErrDead) || errors.Is(err, ErrRecovering) ||
+		errors.Is(err, ErrSetBack) || errors.Is(err, ErrWentBack)
+}

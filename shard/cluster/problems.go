@@ -83,6 +83,7 @@ func (n *Node) Problems() (all []Problem) {
 			"ask another node for the full status; it rejoins by itself once the cause is fixed"))
 	}
 	all = append(all, n.damageProblems()...)
+	all = append(all, n.snapshotProblems()...)
 	all = append(all, n.spaceProblems()...)
 	if n.options.Problems != nil {
 		all = append(all, n.options.Problems()...)

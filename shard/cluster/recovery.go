@@ -28,6 +28,8 @@ type recovery struct {
 	groups     []recoveredGroup
 	// at is when the recovery was requested, in µs. Older versions leave it 0.
 	at int64
+	// keptUntil becomes host.Rollback.To.
+	keptUntil int64 `codec:"omitempty"`
 }
 
 // recoveredGroup identifies the replica from which a group without a majority is rebuilt.
@@ -136,8 +138,7 @@ func (n *Node) takeRecovery(plan []byte, answer func([]byte)) {
 	case n.recovering.Load():
 		answer(refused(errOther))
 	default:
-		answer(refused(fault.New(fault.Aborted, "the cluster was recovered by force without this "+
-			"node: empty the data directory and join again")))
+		answer(refused(errLeftBehind))
 	}
 }
 
@@ -188,7 +189,10 @@ func (n *Node) recover() error {
 		}
 	}
 	n.self.generation = n.generation
-	if err := errors.Join(n.host.RecordRollback(n.recovery.at), n.storeMembership()); err != nil {
+	rollback := host.Rollback{At: n.recovery.at, To: n.recovery.keptUntil, InPlace: true,
+		Holds: n.options.HoldsRestored}
+	n.witnesses.rollback.Store(&rollback)
+	if err := errors.Join(n.host.RecordRollback(rollback), n.storeMembership()); err != nil {
 		return err
 	}
 	n.recovering.Store(false)
@@ -210,8 +214,7 @@ func (n *Node) awaitSurvivors() error {
 			case err == nil:
 				missing = slices.Delete(missing, i, i+1)
 			case superseded(err):
-				n.reject(err)
-				return err
+				return n.reject(err)
 			case n.liveness.logged.first(err.Error()):
 				n.log.Warn("the recovery is waiting for a surviving node",
 					"node", m.Number,
@@ -224,17 +227,25 @@ func (n *Node) awaitSurvivors() error {
 		n.ready.need(fmt.Errorf("the forced recovery waits for node %d at %s, which was running "+
 			"when it began: start that node, or run 'throng admin recover' again",
 			missing[0].Number, missing[0].Address))
-		late := n.after(survivorsPause)
-		select {
-		case <-late.c:
-		case p := <-n.proposals:
-			late.stop()
-			n.agree(p)
-			return ErrRecovering
-		case <-n.stop:
-			late.stop()
-			return errors.New("the node was stopped during a recovery")
+		if err := n.pauseUnlessRecovering(survivorsPause); err != nil {
+			return err
 		}
+	}
+}
+
+// pauseUnlessRecovering waits before the node has begun, and takes part in a forced recovery that
+// starts meanwhile. After an error, the node must stop.
+func (n *Node) pauseUnlessRecovering(d time.Duration) error {
+	late := n.after(d)
+	defer late.stop()
+	select {
+	case <-late.c:
+		return nil
+	case p := <-n.proposals:
+		n.agree(p)
+		return ErrRecovering
+	case <-n.stop:
+		return errors.New("the node was stopped before it had started")
 	}
 }
 

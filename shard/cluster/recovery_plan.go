@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/thronggrid/throng/grid/fault"
-	"github.com/thronggrid/throng/grid/pack"
 	"github.com/thronggrid/throng/shard/host"
 	"github.com/thronggrid/throng/shard/meta"
 	"github.com/thronggrid/throng/shard/peer"
@@ -51,74 +50,19 @@ type LostGroup struct {
 	From uint32 // the surviving node whose replica the group is rebuilt from
 }
 
-// inventory lists a surviving node's replicas and connections.
-//
-//codec:generate append=.append decode=.decode
-type inventory struct {
-	node       peer.Node `codec:"-"`
-	generation uint32
-	reaches    []uint32    `codec:"numbers"` // the peers that the node is connected to
-	tails      []host.Tail `codec:"tail"`
-}
-
-// sentTail is a host.Tail with its wire format.
-//
-//codec:generate append=.append decode=.decode order=Group,Current
-type sentTail struct {
-	Group                int `codec:"size"`
-	Term, Index, Current uint64
-	At                   int64
-	Voters               []uint32 `codec:"numbers"`
-}
-
-func appendTail(b []byte, t host.Tail) []byte { return (*sentTail)(&t).append(b) }
-
-func readTail(in *pack.Cursor) (t host.Tail, err error) {
-	err = (*sentTail)(&t).decode(in)
-	t.Group = min(t.Group, host.MetaGroup+1)
-	return t, err
-}
-
-func (n *Node) inventory() (*inventory, error) {
-	tails, err := n.host.Tails()
-	return &inventory{node: peer.Node{Number: n.self.number, Address: n.options.Addresses.Peer},
-		generation: n.generation, reaches: n.connections.connected(), tails: tails}, err
-}
-
-// takeInventory replies to a node that is planning a forced recovery. The reply holds the number of
-// this node's latest recovery, the peers that it is connected to, and where the log of each local
-// replica ends (host.Tail).
-func (n *Node) takeInventory(answer func([]byte)) {
-	r, err := n.inventory()
-	if err != nil {
-		answer(refused(err))
-		return
-	}
-	answer(done(r.append(nil)))
-}
-
-// lossTimeout is how long to wait for a node to list its replicas and connections.
-const lossTimeout = 3 * time.Second
-
 // Loss asks all nodes which replicas and connections they have, and plans a forced recovery from
 // the replies.
 func (n *Node) Loss(ctx context.Context) (*Loss, error) {
-	own, err := n.inventory()
+	own, err := n.inventory(n.self.number)
 	if err != nil {
 		return nil, err
 	}
-	all := []inventory{*own}
 	others := *n.others.Load()
-	errs := n.askEach(ctx, others, appendSubject(nil, aboutInventory, 0), lossTimeout,
-		func(p peer.Node, body []byte) error {
-			var r inventory
-			err := parse("a node's replica inventory", body, r.decode)
-			if err == nil && (r.generation >= n.generation || n.awaits(p.Number)) {
-				r.node = p
-				all = append(all, r)
-			}
-			return err
-		})
+	all, errs := n.askInventories(ctx, others)
+	all = slices.DeleteFunc(all, func(r inventory) bool {
+		return r.generation < n.generation && !n.awaits(r.node.Number)
+	})
+	all = append(all, *own)
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -146,7 +90,9 @@ func (n *Node) Loss(ctx context.Context) (*Loss, error) {
 // findLostGroups finds the groups without a majority, and the best replica of each.
 func (l *Loss) findLostGroups(all []inventory, t *meta.Topology) {
 	best, current := map[int]*LostGroup{}, map[int]uint64{}
+	mayVote := map[uint32]bool{}
 	for _, r := range all {
+		mayVote[r.node.Number] = !r.isBehind
 		l.Survivors = append(l.Survivors, r.node.Number)
 		l.recovery.survivors = append(l.recovery.survivors, r.node)
 		for _, tail := range r.tails {
@@ -168,7 +114,7 @@ func (l *Loss) findLostGroups(all []inventory, t *meta.Topology) {
 	for _, b := range best {
 		left := 0
 		for _, v := range b.Voters {
-			if slices.Contains(l.Survivors, v) {
+			if mayVote[v] {
 				left++
 			}
 		}
@@ -177,10 +123,13 @@ func (l *Loss) findLostGroups(all []inventory, t *meta.Topology) {
 		}
 	}
 	slices.SortFunc(l.Groups, func(a, b LostGroup) int { return cmp.Compare(a.Group, b.Group) })
+	var tails []host.Tail
 	for _, g := range l.Groups {
+		tails = append(tails, g.Tail)
 		l.recovery.groups = append(l.recovery.groups,
 			recoveredGroup{g.From, g.Group, g.Term, g.Index, current[g.Group] + 1})
 	}
+	l.recovery.keptUntil = oldestCommand(tails)
 }
 
 // refuse returns the reason why a forced recovery is not allowed, or nil.

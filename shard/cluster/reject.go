@@ -10,10 +10,16 @@ import (
 )
 
 // keyRejected is the setting that records why the cluster permanently rejected this data directory.
-// The cluster recognizes a stale copy of a directory by its low incarnation number, but every
-// restart raises that number. Without this setting, the copy would be accepted after enough
-// restarts.
+// Without it, a copy would take over its node as soon as the original stops for a moment.
 const keyRejected = "outcast"
+
+var errLeftBehind = fault.New(fault.Aborted, "the cluster was recovered by force without this "+
+	"node: keep its data directory aside, and join again with an empty one")
+
+func errTwin(node uint32) error {
+	return fmt.Errorf("two processes run as node %d, on copies of one data directory: stop this "+
+		"one, or let it join with an empty data directory", node)
+}
 
 // checkRejected returns an error if the cluster has permanently rejected this data directory.
 func (n *Node) checkRejected() error {
@@ -24,23 +30,29 @@ func (n *Node) checkRejected() error {
 	return err
 }
 
-// reject records that the cluster has permanently rejected this data directory, and stops the node.
-func (n *Node) reject(why error) {
+// reject records that the cluster has permanently rejected this data directory, and returns the
+// error with which the node must stop.
+func (n *Node) reject(why error) error {
 	if err := n.host.PutSetting(keyRejected, []byte(why.Error())); err != nil {
-		why = errors.Join(why, err)
+		return errors.Join(why, err)
 	}
-	n.end(why)
+	return why
 }
 
 // nodeChanged handles peer connection events. If two processes claim this node's number, the
-// process that is registered with the meta group keeps running and the other stops.
+// process that is registered with the meta group keeps running. The other one is an old copy.
 func (n *Node) nodeChanged(e peer.Event) {
 	switch {
 	case e.State != peer.Refused:
 		n.connections.note(e, n.clock.Micros())
 		n.noteExit(e)
-	case e.Why.Reason == peer.LeftBehind || !n.liveness.registered.Load():
-		n.noteRejected(e.Why)
+		if e.State == peer.Up { // the other node cannot vote with this one before that
+			n.poll(e.Node.Node())
+		}
+	case e.Why.Reason == peer.LeftBehind:
+		chans.TrySend(n.rejected, error(e.Why))
+	case !n.liveness.registered.Load():
+		n.noteBehind(false)
 	}
 }
 
@@ -50,7 +62,3 @@ func superseded(err error) bool {
 	var f *fault.Error
 	return errors.As(err, &f) && f.Code == fault.Aborted && !f.Unknown
 }
-
-// noteRejected reports that the cluster has permanently rejected this node. The heartbeat goroutine
-// then stores the reason and stops the node.
-func (n *Node) noteRejected(why error) { chans.TrySend(n.rejected, why) }

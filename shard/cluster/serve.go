@@ -43,7 +43,7 @@ func (n *Node) take(from grid.Origin, body []byte, answer func([]byte)) {
 	case aboutTransfer:
 		serve(&in, more, answer, n.takeTransfer)
 	case aboutInventory:
-		n.takeInventory(answer)
+		n.takeInventory(from.Node(), answer)
 	case aboutRecovery:
 		n.takeRecovery(in.Bytes(), answer)
 	case aboutSlots:
@@ -55,7 +55,9 @@ func (n *Node) take(from grid.Origin, body []byte, answer func([]byte)) {
 	case aboutReport:
 		serve(&in, more, answer, n.takeReport)
 	case aboutFitness:
-		n.takePoll(answer)
+		n.takePoll(from.Node(), &in, more, answer)
+	case aboutTimeline:
+		n.takeTestimony(from.Node(), &in, answer)
 	case aboutSuspect:
 		n.takeSuspect(readNumber(&in), answer)
 	case aboutProbe:

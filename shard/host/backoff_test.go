@@ -186,7 +186,7 @@ func hearsOfFewFailures(t *testing.T, term uint64) {
 		l := newLease(clock.Real(), "1", time.Second, voters)
 		trans := &transport{Transport: &lossy{loses: 20, term: term}, lease: l, clock: l.clock,
 			unsynced: new(unsynced),
-			stalled:  func() bool { return false }, dead: new(atomic.Bool)}
+			stalled:  func() bool { return false }, dead: new(atomic.Bool), muted: new(atomic.Bool)}
 		send := func(args raft.AppendEntriesRequest) error {
 			args.Term = 1
 			return trans.AppendEntries("2", "2", &args, &raft.AppendEntriesResponse{})

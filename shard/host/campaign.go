@@ -119,6 +119,9 @@ func (c *campaign) reload() {
 // RequestVote asks another node to vote for this one, and waits while that node syncs.
 func (t *transport) RequestVote(id raft.ServerID, target raft.ServerAddress,
 	args *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
+	if err := t.screenElection(id); err != nil {
+		return err
+	}
 	if t.candidateBehind(args) {
 		return errDropped
 	}

@@ -30,6 +30,9 @@
 // Backup pauses all appliers just long enough to clone the machines and open a view of the record
 // tables. See Cut.
 //
+// The scrubber reads the snapshots and the log in the background, and replaces a damaged snapshot
+// from memory (scrub.go).
+//
 // Package files keeps each shard's segments: it seals, moves and repairs them. It calls back only
 // through files.Options and files.Group (files.go).
 //
@@ -71,7 +74,7 @@
 //	    acknowledged afterwards.
 //	I8  A configuration changes by one server at a time, and only from the configuration that
 //	    the step was planned for. A dropped replica keeps its term and vote and never
-//	    bootstraps a group.
+//	    bootstraps a group. One whose disk has gone back votes like a dropped one (forgotten.go).
 //
 // The limits are deliveriesMax, deliveryBytesMax, archiveBytesMax, QueueBytesMax and ConfirmsMax.
 package host

@@ -35,7 +35,7 @@ var keyDropped = []byte("dropped")
 const catchUpPause = 500 * time.Millisecond
 
 var errDropped = errors.New("vote refused: the candidate is missing entries that this replica " +
-	"had before it was dropped")
+	"had before it was dropped, or before its disk went back")
 
 // noteDropped records the end of a replica's log before it is deleted.
 func (h *Host) noteDropped(group int) error {
@@ -43,12 +43,16 @@ func (h *Host) noteDropped(group int) error {
 	if err != nil {
 		return err
 	}
+	return raiseDropped(log, logEnd{t.Term, t.Index})
+}
+
+func raiseDropped(log *wal.Log, end logEnd) error {
 	was, err := readDropped(log)
-	if end := (logEnd{t.Term, t.Index}); err == nil && was.before(end) {
-		b := binary.BigEndian.AppendUint64(nil, end.term)
-		err = log.Set(keyDropped, binary.BigEndian.AppendUint64(b, end.index))
+	if err != nil || !was.before(end) {
+		return err
 	}
-	return err
+	b := binary.BigEndian.AppendUint64(nil, end.term)
+	return log.Set(keyDropped, binary.BigEndian.AppendUint64(b, end.index))
 }
 
 // readDropped returns where the log ended when the replica was last dropped, or zero if it never

@@ -84,6 +84,9 @@ func (g *Group) checkLeader(now int64) int64 {
 // its own election would not do, since its log may be too short to win.
 func (t *transport) RequestPreVote(id raft.ServerID, target raft.ServerAddress,
 	args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
+	if err := t.screenElection(id); err != nil {
+		return err
+	}
 	if t.candidateBehind(args) {
 		return errDropped
 	}

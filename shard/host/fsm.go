@@ -281,6 +281,9 @@ func (f *fsm) Restore(r io.ReadCloser) error {
 		}
 	}
 	f.restored = err
+	if damage := f.g.snapshots.Damage(); damage != nil && err != nil && f.g.raft.Load() != nil {
+		f.g.host.fatal(damage) // the state is neither the old one nor the leader's
+	}
 	return err
 }
 

@@ -65,8 +65,10 @@ type Host struct {
 	level   atomic.Uint64               // feature level written into new entries
 	numbers atomic.Uint64               // sequence number of the last log entry proposed here
 
-	dead      atomic.Bool // Fatal was called
-	backingUp atomic.Bool // a backup is being taken
+	dead      atomic.Bool           // Fatal was called
+	muted     atomic.Bool           // see Mute
+	logDamage atomic.Pointer[error] // the result of the last scrub of the log, or nil
+	backingUp atomic.Bool           // a backup is being taken
 	stop      chan struct{}
 	batching  sync.WaitGroup // waits for the batcher goroutine
 	working   sync.WaitGroup // waits for the dispatcher, membership and election goroutines

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -62,13 +63,18 @@ func (h *Host) openGroup(number int, founders []uint32) (*Group, error) {
 	g.fsm = newFSM(g)
 	g.election.g = g
 	g.lastServed.Store(h.clock.Micros())
-	if err := g.checkStart(snapshots); err != nil {
-		return nil, err
+	err = g.checkStart(snapshots)
+	if err == nil {
+		err = g.start(store, founders)
 	}
-	if err := g.start(store, founders); err != nil {
-		return nil, err
+	if err == nil {
+		return g, nil
 	}
-	return g, nil
+	if g.files != nil { // the node may go on without this replica
+		g.machine.Close()
+		g.files.Close()
+	}
+	return nil, cmp.Or(snapshots.Damage(), err) // Raft hides the cause
 }
 
 // openMachine gives a shard's replica its empty state. A Stored has no log, so it must not use one.
@@ -86,7 +92,8 @@ func (g *Group) openMachine(logEnd uint64) {
 
 func (h *Host) openSnapshots(group int) (*snapshot.Store, error) {
 	return snapshot.Open(snapshot.Options{FS: h.options.FS, Dir: h.options.Dir,
-		Group: uint32(group), Clock: h.clock, Fatal: h.fatal, Logger: h.options.Logger})
+		Group: uint32(group), Clock: h.clock, Fatal: h.fatal, Logger: h.options.Logger,
+		Damaged: func(err error) { h.replaceSnapshot(group, err) }})
 }
 
 // checkStart verifies that there is no gap between the snapshot and the log. The snapshot store
@@ -105,9 +112,10 @@ func (g *Group) checkStart(snapshots raft.SnapshotStore) error {
 		return err
 	}
 	if first > g.snapshotIndex+1 {
-		return fmt.Errorf("the log begins at entry %d and the newest snapshot ends at %d: "+
-			"a snapshot is missing from %s; restore the data directory", first, g.snapshotIndex,
-			g.host.options.Dir)
+		return &snapshot.CorruptionError{
+			File: fmt.Sprintf("of %s in %s", groupName(g.number), g.host.options.Dir),
+			Detail: fmt.Sprintf("a snapshot is missing, because the log begins at entry %d and "+
+				"the newest one ends at %d", first, g.snapshotIndex)}
 	}
 	return nil
 }
@@ -133,6 +141,8 @@ func (g *Group) start(snapshots raft.SnapshotStore, founders []uint32) error {
 	g.trans = newTransport(h.innerTransport(g.number), g.lease, g.diskStalled,
 		h.options.HeartbeatTimeout, dropped, log, &h.dead)
 	g.trans.leaving = g.stop
+	g.trans.muted = &h.muted
+	g.trans.mayVoteWith = h.options.MayVoteWith
 	g.trans.sendSnapshot = g.files.SendSnapshot // not called for the meta group
 	g.trans.screenSpace = g.screenSpace
 	g.trans.beat = &h.beat

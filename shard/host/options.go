@@ -77,6 +77,9 @@ type Options struct {
 	// SessionGrace is how long the sessions of a dead incarnation can be resumed. The default is
 	// one minute.
 	SessionGrace time.Duration
+	// MayVoteWith, if set, reports whether a node may take part in an election with this one.
+	MayVoteWith func(node uint32) bool
+
 	// SwapAfter is how long a leaderboard or a turn-based match stays in memory after its last use.
 	// The default is two minutes.
 	SwapAfter time.Duration

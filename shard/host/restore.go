@@ -31,7 +31,8 @@ func Restore(r *backup.Reader, o RestoreOptions) (backup.Summary, error) {
 	sum, err := backup.Restore(r, backup.Target{
 		FS: o.FS, Dir: o.Dir, Clock: o.Clock, Logger: o.Logger, Secret: o.Secret,
 		Digests: found.digestOf, KeyTerm: string(keyTerm),
-		Settings: []backup.Setting{{Key: keySetBack, Value: now}},
+		Settings: []backup.Setting{{Key: keySetBack, Value: now},
+			{Key: keyRollback, Value: Rollback{To: r.Made()}.details()}},
 		Voters: func(node uint32) raft.Configuration {
 			return raft.Configuration{Servers: servers(node)}
 		},

@@ -2,6 +2,7 @@ package host
 
 import (
 	"encoding/binary"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -30,6 +31,8 @@ const (
 	keyNoDatabase = "no-database"
 	// keySetBack holds when the node was last rolled back to an earlier state, in µs.
 	keySetBack = "set-back"
+	// keyRollback holds the other fields of Rollback.
+	keyRollback = "rollback"
 	// keyGone is the setting that marks the original cluster's other nodes as dead after a restore.
 	keyGone = "gone-nodes"
 )
@@ -41,12 +44,46 @@ func (h *Host) RolledBackAt() (int64, error) {
 	return int64(at), err
 }
 
-// RecordRollback records the time of a rollback. It ignores 0.
-func (h *Host) RecordRollback(at int64) error {
-	if at == 0 {
+// Rollback is a return of the cluster to an earlier state. Times are in Unix µs.
+type Rollback struct {
+	At int64 `json:"-"` // when it happened, or 0 if it never has
+	// To is a time up to which the state is complete. It is 0 if a release before 0.8.0 has
+	// recorded the rollback.
+	To int64 `codec:"omitempty"`
+	// InPlace is set unless it was a restore, which compares the state with the database offline.
+	InPlace bool `codec:"omitempty"`
+	// Holds means that the restored work must wait for an operator.
+	Holds bool `codec:"omitempty"`
+}
+
+// Rollback returns the latest rollback.
+func (h *Host) Rollback() (r Rollback, err error) {
+	details, err := h.Setting(keyRollback)
+	if err == nil && details != nil {
+		err = json.Unmarshal(details, &r)
+	}
+	if err != nil {
+		return r, fmt.Errorf("read the last rollback: %w", err)
+	}
+	r.At, err = h.RolledBackAt()
+	return r, err
+}
+
+func (r Rollback) details() []byte {
+	encoded, _ := json.Marshal(r) // it holds only numbers and booleans
+	return encoded
+}
+
+// RecordRollback records a rollback. It ignores the zero value.
+func (h *Host) RecordRollback(r Rollback) error {
+	if r.At == 0 {
 		return nil
 	}
-	return h.PutSetting(keySetBack, encodeNumber(uint64(at)))
+	// The details come first, because earlier ones would be wrong for the new time.
+	if err := h.PutSetting(keyRollback, r.details()); err != nil {
+		return err
+	}
+	return h.PutSetting(keySetBack, encodeNumber(uint64(r.At)))
 }
 
 // Database describes the database that has the node's record tables.
@@ -188,6 +225,8 @@ func DescribeSetting(key string, value []byte) (string, error) {
 		}
 		when := time.UnixMicro(int64(n)).UTC().Format(time.RFC3339)
 		return "rolled back to an earlier state at " + when, nil
+	case keyRollback:
+		return "details of the last rollback: " + string(value), nil
 	case keyGone:
 		f, err := decodeFences(value)
 		return fmt.Sprintf("restored from a cluster with %d other nodes", len(f)), err

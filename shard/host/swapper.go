@@ -19,6 +19,7 @@ func (h *Host) swapIdle() {
 	// One sweep more than a period, because the last use may have come just before a sweep.
 	sweep := paged.Sweep{Disk: h.swap, Idle: swapSweeps + 1}
 	eraser := newEraser(h)
+	scrubber := scrubber{h: h, last: map[int]int64{}}
 	ctx, cancel := context.WithCancel(context.Background())
 	h.working.Go(func() {
 		<-h.stop
@@ -38,6 +39,7 @@ func (h *Host) swapIdle() {
 					"shard", g.number, "error", err)
 			}
 		}
+		scrubber.sweep()
 		err := eraser.sweep(ctx)
 		if err != nil && !chans.Closed(h.stop) {
 			h.options.Logger.Warn("failed to erase deleted data; will retry", "error", err)

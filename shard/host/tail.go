@@ -7,6 +7,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/thronggrid/throng/durable/snapshot"
 	"github.com/thronggrid/throng/durable/wal"
 	"github.com/thronggrid/throng/shard"
 )
@@ -106,7 +107,9 @@ func (h *Host) newestSnapshot(group int) (*raft.SnapshotMeta, error) {
 	var err error
 	if g := h.Group(group); g != nil {
 		store = g.snapshots
-	} else if store, err = h.openSnapshots(group); err != nil {
+	} else if store, err = h.openSnapshots(group); IsSnapshotDamage(err) {
+		return snapshot.Named(h.options.FS, h.options.Dir, uint32(group))
+	} else if err != nil {
 		return nil, err
 	}
 	all, err := store.List()

@@ -40,6 +40,9 @@ type transport struct {
 	quiet   atomic.Bool  // just started, so vote requests are rejected
 	dropped logEnd       // end of the log when the replica was last dropped
 	dead    *atomic.Bool // set after a fatal error; see Host.fatal
+	muted   *atomic.Bool // see Host.Mute
+
+	mayVoteWith func(node uint32) bool // see Options
 
 	timeout     time.Duration   // Options.HeartbeatTimeout
 	leaving     <-chan struct{} // closed when the replica is to stop
@@ -81,7 +84,7 @@ func newTransport(
 ) *transport {
 	t := &transport{Transport: inner, lease: l, clock: l.clock, stalled: stalled,
 		dropped: dropped, log: log, dead: dead, timeout: timeout, stop: make(chan struct{}),
-		unsynced: new(unsynced)}
+		unsynced: new(unsynced), muted: new(atomic.Bool)}
 	if timeout > 0 { // use a timer, which wall clock changes do not affect
 		t.quiet.Store(true)
 		t.clock.AfterFunc(timeout, func() { t.quiet.Store(false) })
@@ -129,6 +132,14 @@ func (t *transport) receive() {
 func (t *transport) screen(command any) error {
 	if t.dead.Load() {
 		return errDead
+	}
+	if t.muted.Load() {
+		return errUnchecked
+	}
+	if candidate, is := candidateOf(command); is {
+		if err := t.screenElection(candidate); err != nil {
+			return err
+		}
 	}
 	if t.early(command) {
 		return errQuiet
@@ -263,6 +274,8 @@ func (t *transport) silent(term uint64) error {
 	switch {
 	case t.dead.Load():
 		return errDead
+	case t.muted.Load():
+		return errUnchecked
 	case t.stalled():
 		return errDiskStalled
 	case t.lease.ended(term):

@@ -127,19 +127,18 @@ func (c *Start) apply(t *Topology, at int64) (uint32, bool, error) {
 	switch {
 	case n == nil:
 		return 0, false, fault.New(fault.NotFound, "the cluster knows no node %d, it may have "+
-			"been forgotten: empty the data directory and join again", c.Number)
+			"been forgotten: keep the data directory aside, and join with an empty one", c.Number)
 	case n.Identity != c.Profile.Identity:
-		return n.Number, false, refused("node %d of this cluster is another one: empty the data "+
-			"directory and join again", n.Number)
+		return n.Number, false, refused("node %d of this cluster is another one: keep the data "+
+			"directory aside, and join with an empty one", n.Number)
 	case c.Incarnation < n.Incarnation:
 		return n.Number, false, fault.New(fault.Aborted,
 			"this would be start %d of node %d, which has had %d: the "+
-				"data directory is an old copy; empty it and join again", c.Incarnation,
-			n.Number, n.Incarnation)
+				"data directory is an old copy", c.Incarnation, n.Number, n.Incarnation)
 	case c.Incarnation == n.Incarnation && c.Nonce != n.Nonce:
 		return n.Number, false, fault.New(fault.Aborted,
 			"start %d of node %d is another process: two run on "+
-				"copies of one data directory; stop one and empty its copy",
+				"copies of one data directory",
 			c.Incarnation, n.Number)
 	case c.Incarnation == n.Incarnation && n.State != Live:
 		// The node is retrying its registration because it missed the reply, and has meanwhile been

@@ -11,6 +11,27 @@ import (
 )
 
 // Append appends r to b as a msgpack array.
+func (r *Backups) Append(b []byte) []byte {
+	b = pack.AppendArray(b, 2)
+	b = pack.AppendBytes(b, r.Owner[:])
+	b = pack.AppendInt(b, r.Last)
+	return b
+}
+
+// decode decodes one Backups, skipping any fields that a later version added.
+func (r *Backups) decode(in *pack.Cursor) (err error) {
+	*r = Backups{}
+	more := in.Fields(2)
+	r.Owner = readID(in)
+	r.Last = in.Int()
+	err = in.End(more)
+	return err
+}
+
+// Kind returns KindBackups.
+func (*Backups) Kind() grid.Kind { return KindBackups }
+
+// Append appends r to b as a msgpack array.
 func (r *Bootstrap) Append(b []byte) []byte {
 	n := 9
 	if len(r.Gone) > 0 {

@@ -35,6 +35,7 @@ const (
 	KindDrain    grid.Kind = 0x0F13
 	KindLoaded   grid.Kind = 0x0F14
 	KindDatabase grid.Kind = 0x0F15
+	KindBackups  grid.Kind = 0x0F16
 )
 
 // Command is a change to the topology. Every command is safe to retry after an unknown outcome. The
@@ -248,7 +249,7 @@ func blank(kind grid.Kind) Command {
 	for _, c := range []Command{&Bootstrap{}, &Join{}, &Start{}, &DeclareDead{}, &Leave{},
 		&Forget{}, &Place{}, &Report{}, &SetLevel{}, &SetKeys{}, &SetReplicas{}, &Reshard{},
 		&Restart{}, &Switch{}, &Cancel{}, &SetPace{}, &Retire{}, &Drain{}, &Loaded{},
-		&Database{}} {
+		&Database{}, &Backups{}} {
 		if c.Kind() == kind {
 			return c
 		}

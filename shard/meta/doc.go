@@ -38,7 +38,7 @@
 // A topology is encoded as a stream of msgpack values (format 1):
 //
 //	head    [format, version, cluster, level, replicas, version that set replicas,
-//	         last node number, nodes, shards, Database if there is one]
+//	         last node number, nodes, shards, then Database and Backups if they are set]
 //	keys    [[token key…], server key, version that set the keys]
 //	meta    configuration of the meta group
 //	fences  [origin…] for forgotten nodes

@@ -45,6 +45,7 @@ func complete() []Command {
 		&Drain{Number: 300, Undo: true},
 		&Loaded{Shard: 301},
 		&Database{Number: 300, Active: true, Server: "s", Host: "h", Name: "n", Moved: 2},
+		&Backups{Owner: grid.ID{1, 15: 2}, Last: 3},
 	}
 }
 

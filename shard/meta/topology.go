@@ -55,6 +55,8 @@ type Topology struct {
 	Meta Configuration
 	// Database is zero until a node with a database runs at DatabaseLevel.
 	Database Database
+	// Backups is zero until a backup is scheduled, or a copy runs, at BackupsLevel.
+	Backups Backups
 
 	replicasSet uint64 // version at which Replicas was set
 	forgotten   grid.Fences

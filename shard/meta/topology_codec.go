@@ -26,8 +26,13 @@ func (t *Topology) Append(b []byte) []byte {
 }
 
 func (t *Topology) encode(e *pack.Encoder) {
+	hasBackups := t.Backups != Backups{}
+	hasDatabase := t.Database.Number != 0 || hasBackups // if it is zero, it only holds the place
 	headFields := 9
-	if t.Database.Number != 0 {
+	if hasDatabase {
+		headFields++
+	}
+	if hasBackups {
 		headFields++
 	}
 	b := pack.AppendUint(pack.AppendArray(e.Begin(), headFields), topologyFormat)
@@ -39,8 +44,11 @@ func (t *Topology) encode(e *pack.Encoder) {
 	b = pack.AppendUint(b, uint64(t.Numbers))
 	b = pack.AppendUint(b, uint64(len(t.Nodes)))
 	b = pack.AppendUint(b, uint64(len(t.Shards)))
-	if t.Database.Number != 0 {
+	if hasDatabase {
 		b = t.Database.Append(b)
+	}
+	if hasBackups {
+		b = t.Backups.Append(b)
 	}
 	e.End(b)
 	b = appendKeys(pack.AppendArray(e.Begin(), 3), t.Keys.Tokens)
@@ -141,7 +149,17 @@ func (t *Topology) decodeHead(d *pack.Decoder) (nodes, shards int, err error) {
 	t.Level, t.Replicas, t.replicasSet = in.Uint(), small(in), in.Uint()
 	t.Numbers, nodes, shards = readNumber(in), small(in), small(in)
 	if more > 0 && t.Level >= DatabaseLevel {
-		if err := cmp.Or(t.Database.decode(in), t.Database.check()); err != nil {
+		err := t.Database.decode(in)
+		if t.Database != (Database{}) {
+			err = cmp.Or(err, t.Database.check())
+		}
+		if err != nil {
+			return 0, 0, err
+		}
+		more--
+	}
+	if more > 0 && t.Level >= BackupsLevel {
+		if err := cmp.Or(t.Backups.decode(in), t.Backups.check()); err != nil {
 			return 0, 0, err
 		}
 		more--

@@ -57,7 +57,7 @@ func (r *Refusal) Final() bool {
 }
 
 // Permanent reports whether the peer refused because this node's data directory is outdated. In
-// that case no peer will ever accept this node again.
+// that case no peer will ever accept this incarnation.
 func (r *Refusal) Permanent() bool {
 	return r.ByPeer &&
 		(r.Reason == StaleNode || r.Reason == DuplicateNode || r.Reason == LeftBehind)

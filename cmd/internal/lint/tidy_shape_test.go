@@ -24,17 +24,6 @@ const (
 // the reason.
 var long = map[string]string{
 	"golang/nk/module_gen.go":                "generated: all methods of Nakama's interface",
-	"grid/leaderboard/codec_gen.go":          "generated: the codecs of all messages in the package",
-	"grid/matchmaker/codec_gen.go":           "generated: the codecs of all messages in the package",
-	"grid/session/codec_gen.go":              "generated: the codecs of all messages in the package",
-	"grid/account/codec_gen.go":              "generated: all codecs of the package",
-	"grid/authoritative/codec_gen.go":        "generated: all codecs of the package",
-	"grid/chat/codec_gen.go":                 "generated: all codecs of the package",
-	"grid/hosted/codec_gen.go":               "generated: all codecs of the package",
-	"grid/presence/codec_gen.go":             "generated: all codecs of the package",
-	"grid/wallet/codec_gen.go":               "generated: all codecs of the package",
-	"grid/group/codec_gen.go":                "generated: all codecs of the package",
-	"grid/notification/codec_gen.go":         "generated: all codecs of the package",
 	"grid/authoritative/codec_gen.go append": "generated: a saved match has many lists",
 	"grid/authoritative/codec_gen.go decode": "generated: a saved match has many lists",
 }
@@ -43,7 +32,8 @@ func checkFileSize(t *tree) []finding {
 	var out []finding
 	for _, s := range t.goFiles() {
 		n := bytes.Count(s.text, []byte{'\n'})
-		if n > fileLinesMax && long[s.path] == "" {
+		isCodecs := path.Base(s.path) == "codec_gen.go" // the generator writes one file for each package
+		if n > fileLinesMax && long[s.path] == "" && !isCodecs {
 			out = append(out, finding{s.path, fmt.Sprintf(
 				"%d lines, at most %d: split the file by responsibility", n, fileLinesMax)})
 		}

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -29,7 +30,7 @@ const firstListTimeout = 2 * time.Second
 func (n *Node) openBackups(ctx context.Context) error {
 	c := n.config.Backups
 	if c.URL == "" {
-		return nil
+		return n.forkIfCopy(ctx)
 	}
 	to, err := store.Open(c.URL, n.clock)
 	if err != nil {
@@ -45,7 +46,7 @@ func (n *Node) openBackups(ctx context.Context) error {
 		days = dailyBackups
 	}
 	n.backups = schedule.New(schedule.Options{
-		Store: to, Cluster: n.core.Topology.Topology().Cluster, Interval: c.Interval, Kept: c.Kept,
+		Store: to, History: backupHistory{n}, Interval: c.Interval, Kept: c.Kept,
 		Days: days, Restored: restoredAt, Clock: n.clock, Logger: n.log,
 		// Only the first node of a cluster can have been started empty by mistake.
 		Inherits: restoredAt != 0 || n.core.Cluster.Number() != 1,
@@ -55,10 +56,27 @@ func (n *Node) openBackups(ctx context.Context) error {
 		},
 		Verify: n.verifyBackup,
 	})
-	ctx, cancel := context.WithTimeout(ctx, firstListTimeout)
+	listing, cancel := context.WithTimeout(ctx, firstListTimeout)
 	defer cancel()
-	_, _ = n.backups.Refresh(ctx) // Run tries again at once, and logs a failure
-	return nil
+	own, _ := n.backups.Refresh(listing) // Run tries again at once, and logs a failure
+	if !n.clustered && n.backups.IsForeign(own) {
+		return n.noteForgottenBackups(ctx)
+	}
+	return n.forkIfCopy(ctx)
+}
+
+// noteForgottenBackups handles a single node whose only witness is the store of its backups.
+func (n *Node) noteForgottenBackups(ctx context.Context) error {
+	history := backupHistory{n}
+	_, last := history.Backups()
+	n.log.Error("the data directory is older than the latest backup in backup_url, as after a " +
+		"disk snapshot was put back; the node continues as after a restore")
+	err := n.core.Shards.RecordRollback(host.Rollback{At: n.clock.Micros(), To: last,
+		InPlace: true, Holds: n.startClosed})
+	if err == nil {
+		err = history.Fork(ctx)
+	}
+	return cmp.Or(err, cluster.ErrWentBack)
 }
 
 // verifyBackup implements schedule.Options.Verify.

@@ -18,6 +18,7 @@ import (
 	"github.com/thronggrid/throng/durable/sql"
 	"github.com/thronggrid/throng/durable/wal"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/netio"
 	"github.com/thronggrid/throng/shard"
@@ -35,8 +36,11 @@ const bootstrapShardsMin = 3
 
 // openShards opens the data directory, the peer port and the event stream.
 func (n *Node) openShards(ctx context.Context) (err error) {
+	if n.config.Node.DatabaseURL != "" {
+		n.recorder = account.NewRecorder(n.clock)
+	}
 	n.core, err = assembly.Open(assembly.Options{
-		AccountCacheBytes: n.cacheSizes().accounts,
+		AccountCacheBytes: n.cacheSizes().accounts, Recorder: n.recorder,
 		Host: host.Options{
 			FS: n.files, Dir: n.config.Node.DataDir, Clock: n.clock, Logger: n.log,
 			Trim: debug.FreeOSMemory, SessionGrace: n.config.Clients.SessionGrace,
@@ -92,14 +96,16 @@ func (n *Node) join(ctx context.Context) error {
 		Version: n.version, GoModule: n.goModule != nil,
 		Table: table, Replicas: c.Cluster.Replicas, Expected: n.expected(), Keys: keys,
 		DeadAfter: c.Cluster.DeadAfter, Isolate: n.setIsolated, Sessions: n.sessions, Full: n.full,
-		Secrets:      n.secrets.published.Load,
-		Report:       n.report,
-		DatabaseDown: n.databaseDown,
-		Problems:     n.problems,
-		Running:      func() bool { return n.ready.Load() && !n.stopping.Load() },
-		Finishing:    n.finishing.Load,
-		Checkpoints:  n.partWriter(),
-		Waits:        func(reason string) { n.waits.Store(&reason) },
+		Secrets:       n.secrets.published.Load,
+		Report:        n.report,
+		DatabaseDown:  n.databaseDown,
+		Problems:      n.problems,
+		Running:       func() bool { return n.ready.Load() && !n.stopping.Load() },
+		Finishing:     n.finishing.Load,
+		Checkpoints:   n.partWriter(),
+		Recorded:      n.recordedPoint(),
+		HoldsRestored: n.startClosed,
+		Waits:         func(reason string) { n.waits.Store(&reason) },
 	})
 	if err != nil {
 		return err

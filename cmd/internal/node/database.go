@@ -23,12 +23,15 @@ type database struct {
 		failed, retried, broken atomic.Uint64
 	}
 	history *dbhistory.Keeper
+	// beforeWrites must succeed once before anything is written, unless it is nil.
+	beforeWrites atomic.Pointer[func(context.Context) error]
 }
 
 func openDatabase(
 	ctx context.Context, history *dbhistory.Keeper, o sql.Options,
 ) (*database, error) {
 	o.Admits = history.Admits
+	o.CheckWrite = history.CheckWrite
 	s, err := sql.Open(ctx, o)
 	if err != nil {
 		return nil, err
@@ -44,6 +47,12 @@ func (d *database) View(ctx context.Context, f func(record.Reader) error) error 
 
 // Update implements record.Store.
 func (d *database) Update(ctx context.Context, f func(record.Tx) error) error {
+	if check := d.beforeWrites.Load(); check != nil {
+		if err := (*check)(ctx); err != nil {
+			return err
+		}
+		d.beforeWrites.Store(nil)
+	}
 	c := d.begin(&d.count.updates)
 	return c.end(d.Store.Update(ctx, func(tx record.Tx) error { return c.try(f(tx)) }))
 }

@@ -26,6 +26,8 @@ func (n *Node) databaseProblems() (all []cluster.Problem) {
 	names := strings.Join(others, " and ")
 	switch {
 	case len(others) == 0:
+	case status.Serving && n.history.CheckWrite() != nil:
+		all = append(all, rivalProblem(chosen, names))
 	case status.Serving && status.Replaced:
 		all = append(all, replacedProblem(chosen, names))
 	case status.Serving || refuses:
@@ -44,15 +46,24 @@ func (n *Node) databaseProblems() (all []cluster.Problem) {
 	return all
 }
 
+func rivalProblem(chosen, others string) cluster.Problem {
+	return cluster.Problem{
+		Check: checkServer,
+		Text: fmt.Sprintf("refuses writes, because the cluster uses the database server %s, but "+
+			"database_url leads to a second one that accepts writes: %s", chosen, others),
+		Remedy: "stop the server that should not be the primary and keep its data, or make " +
+			"database_url lead only to the other one; see " + rollbackRunbook(),
+	}
+}
+
 // replacedProblem describes a node that reaches the chosen server only through its open
-// connections. That is more than a warning, because the cluster moves once they have closed.
+// connections. That is more than a warning, because the node is cut off once they have closed.
 func replacedProblem(chosen, others string) cluster.Problem {
 	return cluster.Problem{
 		Check: checkServer,
 		Text: fmt.Sprintf("still writes to the database server %s, but database_url now leads to "+
-			"a second one that accepts writes: %s", chosen, others),
-		Remedy: "after a failover, stop the first server at once, because its further commits " +
-			"will be lost; otherwise make the host name lead to it again; see " + rollbackRunbook(),
+			"one without this cluster's tables: %s", chosen, others),
+		Remedy: "make the host name lead to the first server again; see " + rollbackRunbook(),
 	}
 }
 

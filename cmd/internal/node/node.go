@@ -12,7 +12,6 @@ package node
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -29,6 +28,7 @@ import (
 	records "github.com/thronggrid/throng/durable/record"
 	"github.com/thronggrid/throng/golang"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/core/budget"
 	"github.com/thronggrid/throng/grid/core/call"
@@ -38,6 +38,7 @@ import (
 	"github.com/thronggrid/throng/grid/maintenance"
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/record/outbox"
+	"github.com/thronggrid/throng/grid/record/steplog"
 	"github.com/thronggrid/throng/grid/retention"
 	"github.com/thronggrid/throng/grid/script/deploy"
 	"github.com/thronggrid/throng/grid/script/nk"
@@ -81,6 +82,9 @@ type Node struct {
 	records *records.Store // local record tables; nil in a cluster or with a database
 	// database holds the record tables if database_url is set, and is nil otherwise.
 	database    *database
+	past        *steplog.Past                        // set before the modules load
+	hasLost     atomic.Bool                          // see watchLost
+	recorder    *account.Recorder                    // nil without a database
 	history     *dbhistory.Keeper                    // idle without a database
 	checkpoints atomic.Pointer[checkpoint.Scheduler] // nil without a database
 	backups     *schedule.Scheduler                  // nil without backup_url
@@ -202,9 +206,5 @@ func (n *Node) watchMembership(ctx context.Context) {
 }
 
 // NeedsRestart reports whether an error from Start or Err means that the node should be started
-// again. That is the case if the cluster declared the node dead while it was paused or partitioned,
-// if its clock was set back, or if the node is taking part in a forced recovery.
-func NeedsRestart(err error) bool {
-	return errors.Is(err, cluster.ErrDead) || errors.Is(err, cluster.ErrRecovering) ||
-		errors.Is(err, cluster.ErrSetBack)
-}
+// again, as after the cluster has declared it dead.
+func NeedsRestart(err error) bool { return cluster.NeedsRestart(err) }

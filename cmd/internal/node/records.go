@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	mathrand "math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/thronggrid/throng/cmd/internal/datadir"
@@ -15,11 +16,14 @@ import (
 	records "github.com/thronggrid/throng/durable/record"
 	"github.com/thronggrid/throng/durable/sql"
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/account"
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/core/slot"
 	"github.com/thronggrid/throng/grid/record"
+	"github.com/thronggrid/throng/grid/record/steplog"
 	"github.com/thronggrid/throng/shard/host"
+	"github.com/thronggrid/throng/shard/timeline"
 )
 
 // openRecords opens the record tables, in the database or in a single node's data directory, and
@@ -101,8 +105,12 @@ func (n *Node) claimDatabase(cluster grid.ID) {
 	n.database.SetOwner(cluster)
 }
 
-// DatabaseTables returns the tables in a cluster's database: the record and checkpoint tables.
-func DatabaseTables() []*record.Table { return append(slot.Tables(), checkpoint.Tables()...) }
+// DatabaseTables returns the tables in a cluster's database: the records, the checkpoint, and what
+// the database remembers for nodes that go back in time.
+func DatabaseTables() []*record.Table {
+	witnesses := []*record.Table{timeline.Table, account.Changes}
+	return slices.Concat(slot.Tables(), checkpoint.Tables(), witnesses, steplog.Tables)
+}
 
 func (n *Node) recordOptions() records.Options {
 	return records.Options{FS: n.files, Dir: n.config.Node.DataDir,
@@ -228,7 +236,7 @@ func (n *Node) expireRows(ctx context.Context, records record.Store) {
 		last = now
 		var err error
 		if n.core.LeadsSlot(0) {
-			err = slot.Expire(ctx, records, now)
+			err = errors.Join(slot.Expire(ctx, records, now), n.expireWitnesses(ctx, now))
 		}
 		if n.records != nil {
 			err = errors.Join(err, n.records.EraseIfDue(ctx, n.checkRoom))

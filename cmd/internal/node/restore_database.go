@@ -39,6 +39,11 @@ func (n *Node) adoptDatabase(ctx context.Context) error {
 	first := restoredAt != 0 && !member.Known && !n.config.Cluster.OnlyJoins() && !spread
 	fromCheckpoint := want.Another && want.ID == grid.ID{}
 	url := n.config.Node.DatabaseURL
+	if restoredAt != 0 && !member.Known && n.startClosed {
+		if err := n.holdRestoredWork(); err != nil {
+			return err
+		}
+	}
 	switch {
 	case n.restoreNodes > 1 && !spread && (!first || fromCheckpoint):
 		return errNothingToSpread
@@ -61,6 +66,9 @@ func (n *Node) adoptDatabase(ctx context.Context) error {
 	}
 	owner := restoreOwner(restoredAt)
 	if first {
+		if err := n.holdUnlessNewer(ctx, db, has); err != nil {
+			return err
+		}
 		filled, err := n.fillDatabase(ctx, want, has, owner)
 		if filled || err != nil {
 			return err
@@ -87,6 +95,27 @@ func (n *Node) adoptDatabase(ctx context.Context) error {
 		return n.spreadBackup(ctx, owner)
 	}
 	return n.reconcile(ctx, db, has.ID)
+}
+
+// holdUnlessNewer holds the restored work, unless the database was in use after the backup, and so
+// can tell what has run since.
+func (n *Node) holdUnlessNewer(ctx context.Context, db *sql.Store, has *sql.Status) error {
+	r, err := n.core.Shards.Rollback()
+	if err != nil {
+		return err
+	}
+	if has.Cluster == (grid.ID{}) {
+		return n.holdRestoredWork()
+	}
+	lastUse, err := db.LastHeartbeat(ctx)
+	if err != nil {
+		return fmt.Errorf("read when the database was last used: %w", err)
+	}
+	// The old cluster may have stopped between two heartbeats.
+	if lastUse.Add(2*dbhistory.Interval).UnixMicro() < r.To {
+		return n.holdRestoredWork()
+	}
+	return nil
 }
 
 // reconcile adapts the in-memory state restored from a backup to the database, whose contents may

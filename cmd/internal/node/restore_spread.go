@@ -64,7 +64,7 @@ func (n *Node) spreadBackup(ctx context.Context, owner grid.ID) error {
 // number.
 func (n *Node) writeCheckpoint(ctx context.Context, db *sql.Store, t *shard.Table) (uint64, error) {
 	h := n.core.Shards
-	restoredAt, atErr := h.RolledBackAt()
+	rollback, atErr := h.Rollback()
 	gone, goneErr := h.Gone()
 	settings, err := h.BackupNode(n.version, h.Incarnation(), gone, t)
 	if err := errors.Join(atErr, goneErr, err); err != nil {
@@ -75,7 +75,8 @@ func (n *Node) writeCheckpoint(ctx context.Context, db *sql.Store, t *shard.Tabl
 		return 0, err
 	}
 	// The slots are encoded again by this release, whichever one wrote the backup.
-	cut := &checkpoint.Cut{Made: restoredAt, Node: settings, Level: shard.Level()}
+	cut := &checkpoint.Cut{Made: cmp.Or(rollback.To, rollback.At), Node: settings,
+		Level: shard.Level()}
 	cut.Write = func(j checkpoint.Job) (*checkpoint.Part, error) {
 		return checkpoint.NewWriter(db, n.clock).WriteStream(ctx, j, n.streamRestored(h, t))
 	}

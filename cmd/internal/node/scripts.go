@@ -31,7 +31,7 @@ func (n *Node) newScripts() *deploy.Node {
 	o.Social, o.Go, o.Now = n.social, n.attachGo(), n.now
 	return deploy.New(deploy.Options{Dir: c.Dir, Cluster: scriptCluster{n}, Settings: n.core.Shards,
 		Languages: Languages(), Entrypoint: c.Entrypoint, Clock: n.clock, Indexes: n.indexes,
-		Scripts: o, Builds: n.builds})
+		Scripts: o, Builds: n.builds, Past: n.past})
 }
 
 // ScriptOptions returns the script settings that do not depend on a running node. These settings

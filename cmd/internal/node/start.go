@@ -202,6 +202,9 @@ func (n *Node) start(ctx context.Context) error {
 // serveClients adds the services that s does not have yet, such as storage indexes. It then loads
 // the Lua modules and opens the client port.
 func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
+	if err := n.openPast(); err != nil {
+		return err
+	}
 	n.indexes = index.New(index.Options{Records: s.Records, Clock: n.clock, Log: n.log})
 	n.gameDatabase = n.newGameDatabase()
 	if err := n.configureScripts(n.config); err != nil {
@@ -213,7 +216,7 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 			EmptyTime: n.config.Scripts.MatchEmptyTimeout, Log: n.scriptLog.Tee(n.log),
 			InputsMax: n.config.Scripts.MatchInputsMax, Grace: n.config.Node.MatchGrace(),
 			Closure: n.maintenance.MatchesEnd, Rules: n.scripts.MatchRules,
-			SessionGrace: n.config.Clients.SessionGrace})
+			SessionGrace: n.config.Clients.SessionGrace, Past: n.past})
 	s.FeatureLevel, s.Indexes, s.Gateways = n.level, n.indexes.Serve, n.core.Forwarder
 	s.Functions, s.Matches = n.scripts, n.matches
 	if n.goModule != nil {
@@ -225,6 +228,9 @@ func (n *Node) serveClients(ctx context.Context, s *grid.Services) (err error) {
 	s.Mailer, s.Tasks = n.mailer, n.tasks
 	edge := n.edgeOptions(s)
 	n.calls, s.Calls = edge.Calls, edge.Calls
+	if err := n.awaitReconciled(ctx, s); err != nil {
+		return err
+	}
 	n.matches.Connect(n.calls)
 	n.stores.Connect(&purchase.Backlog{Services: s}, n.scripts.PurchaseCallback)
 	n.stores.SetProviders(n.scripts.PurchaseProviders)
@@ -290,6 +296,11 @@ func (n *Node) startBackground(s grid.Services) {
 		checkpoints, level := n.newCheckpoints(), n.level()
 		n.checkpoints.Store(checkpoints)
 		n.background.Go(func() { checkpoints.Run(ctx) })
+		n.background.Go(func() { n.core.Cluster.KeepRecorded(ctx, n.database) })
+		n.background.Go(func() { n.recorder.Run(ctx, n.calls, n.database) })
+		if n.past.At != 0 {
+			n.background.Go(func() { n.watchLost(ctx) })
+		}
 		n.background.Go(func() { n.maintainDatabase(ctx, level) })
 	}
 	if n.backups != nil {

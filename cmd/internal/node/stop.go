@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"time"
+
+	"github.com/thronggrid/throng/shard/cluster"
 )
 
 // How long a stopping node waits to transfer its leaderships, and for the cluster to record that it
@@ -31,6 +33,13 @@ func (n *Node) handOver(ctx context.Context) {
 func (n *Node) leave(ctx context.Context) {
 	if n.core == nil || n.core.Cluster == nil || !n.clustered {
 		return
+	}
+	select {
+	case <-n.core.Cluster.Done():
+		if errors.Is(n.core.Cluster.Err(), cluster.ErrWentBack) {
+			return // it may have no part in the cluster yet, and is back in a moment
+		}
+	default:
 	}
 	ctx, cancel := context.WithTimeout(ctx, leaveTimeout)
 	defer cancel()

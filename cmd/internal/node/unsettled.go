@@ -73,12 +73,13 @@ func (n *Node) unsettledMetrics(r *metrics.Registry) {
 func (n *Node) unsettledProblems() (all []cluster.Problem) {
 	add := func(text string) {
 		all = append(all, cluster.Problem{Check: "unsettled", Text: text, Warning: true,
-			Remedy: "see 'throng admin unsettled list', deploy a fix, " +
+			Remedy: "see 'throng admin unsettled list', deploy any fix, " +
 				"and run 'throng admin unsettled retry --all'"})
 	}
 	hasSome := func(c unsettledCount) bool { return c.count > 0 }
 	if slices.ContainsFunc(n.countUnsettled(), hasSome) {
-		add("reports unsettled work: a job, purchase callback or match keeps failing")
+		add("reports unsettled work: a job, purchase callback or match keeps failing, or " +
+			"was restored")
 	}
 	load := n.scripts.JobLoad()
 	if len(load.Paused) > 0 {
@@ -88,5 +89,5 @@ func (n *Node) unsettledProblems() (all []cluster.Problem) {
 	if load.Refusal() != nil {
 		add("refuses new tasks and turn-based matches, because the job queue is at a limit")
 	}
-	return all
+	return append(all, n.pastProblems()...)
 }

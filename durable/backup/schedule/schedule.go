@@ -1,12 +1,16 @@
 // Package schedule takes a cluster's periodic backups, and prunes the old ones.
 //
-// The store is the only state. Every node lists it to learn the age of the last backup, and the
-// cluster's leader takes a backup when that age reaches the interval. Restarts and leader changes
-// therefore neither skip nor repeat a backup.
+// Every node lists the store to learn the age of the last backup, and the cluster's leader takes a
+// backup when that age reaches the interval. Restarts and leader changes therefore neither skip nor
+// repeat a backup.
 //
-// A Scheduler considers only the backups that carry its cluster's ID. A node that has lost its disk
+// A Scheduler considers only the backups that carry its History's ID. A node that has lost its disk
 // gets a new ID, and so cannot prune the backups of the data that it lost. A forced recovery
 // keeps the ID, so Options.Restored protects the earlier backups instead.
+//
+// The store is also a witness of that history, which records each backup before it is begun. A
+// later one under the same ID comes from another copy of the cluster, or from a past that this one
+// has forgotten. The history then takes a new ID, and leaves all existing backups alone.
 //
 // If the newest backup is missing a damaged period, the last backup that has it is not pruned. That
 // keeps at most one more backup for each such period, until it is repaired or abandoned.
@@ -44,6 +48,17 @@ const (
 
 var errDeposed = errors.New("this node no longer leads the cluster")
 
+// History is a cluster's own record of its backups.
+type History interface {
+	// Backups returns the ID in the backups' names, and when the latest one was begun, in Unix µs.
+	// That time is 0 if it is unknown.
+	Backups() (owner grid.ID, last int64)
+	// Begin durably records a backup's time.
+	Begin(ctx context.Context, at int64) error
+	// Fork replaces the ID.
+	Fork(ctx context.Context) error
+}
+
 // Options configures New. All fields except Inherits, Restored and Days are required.
 type Options struct {
 	// Inherits is set if backups of another cluster are to be expected, as after a restore.
@@ -53,7 +68,7 @@ type Options struct {
 	Restored int64
 
 	Store    *store.Store
-	Cluster  grid.ID
+	History  History
 	Interval time.Duration // at least a second
 	Kept     int           // at least 1
 	// Days is the number of days, including today, whose first backup is kept too. It may be 0.
@@ -159,6 +174,16 @@ func (s *Scheduler) step(ctx context.Context) error {
 	if err != nil || !s.o.Leads() {
 		return err
 	}
+	if s.IsForeign(own) {
+		s.o.Logger.Warn("backup_url has backups that another copy of this cluster has taken; "+
+			"they and all earlier ones are never pruned", "backup", s.o.Store.Locate(own[0].Name))
+		if err := s.o.History.Fork(ctx); err != nil {
+			return err
+		}
+		own = nil
+		s.warned = true
+		s.last.Store(0)
+	}
 	// Prune first as well, because the remains of an interrupted backup may be filling the store.
 	due := s.untilDue() == 0
 	if due || s.retained == 0 {
@@ -170,10 +195,18 @@ func (s *Scheduler) step(ctx context.Context) error {
 	if err := s.take(ctx); err != nil {
 		return err
 	}
-	if own, err = s.Refresh(ctx); err != nil {
+	own, err = s.Refresh(ctx)
+	if err != nil || s.IsForeign(own) {
 		return err
 	}
 	return s.prune(ctx, own)
+}
+
+// IsForeign reports whether the newest backup from Refresh is missing from the cluster's history.
+// Only the leader's history is certain to be current.
+func (s *Scheduler) IsForeign(own []store.Entry) bool {
+	_, last := s.o.History.Backups()
+	return len(own) > 0 && last != 0 && own[0].Taken.UnixMicro() > last
 }
 
 // Refresh lists the store, updates Stats, and returns this cluster's backups, newest first. It must
@@ -183,9 +216,10 @@ func (s *Scheduler) Refresh(ctx context.Context) (own []store.Entry, err error) 
 	if err != nil {
 		return nil, err
 	}
+	owner, _ := s.o.History.Backups()
 	var last int64
 	for _, e := range slices.Backward(all) {
-		isOwn := e.Cluster == s.o.Cluster.String()
+		isOwn := e.Cluster == owner.String()
 		isUnexpected := !isOwn && !e.Unfinished && !s.o.Inherits
 		switch {
 		case isUnexpected && !s.warned:
@@ -289,7 +323,11 @@ func (s *Scheduler) take(ctx context.Context) error {
 		}
 	}()
 	began := s.now()
-	name := store.Name(began, s.o.Cluster)
+	if err := s.o.History.Begin(ctx, began.UnixMicro()); err != nil {
+		return err
+	}
+	owner, _ := s.o.History.Backups()
+	name := store.Name(began, owner)
 	where := s.o.Store.Locate(name)
 	err := s.o.Store.Save(ctx, name, s.o.Write, func(r io.Reader) error {
 		gaps, err := s.o.Verify(&paced{r: r, ctx: ctx, s: s, since: s.now()}, where)

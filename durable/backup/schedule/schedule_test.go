@@ -34,6 +34,8 @@ type world struct {
 	corrupt  atomic.Bool  // verifying a backup fails
 	gaps     atomic.Value // the periods that a new backup is missing, a []string
 
+	histories map[byte]*history
+
 	mu  sync.Mutex
 	log strings.Builder
 }
@@ -57,13 +59,67 @@ func (w *world) wantLog(text string) {
 	}
 }
 
+// history is shared by the nodes of a cluster.
+type history struct {
+	mu    sync.Mutex
+	owner grid.ID
+	last  int64
+}
+
+// forked is added to a cluster's number when it takes a new ID.
+const forked = 100
+
+func (w *world) historyOf(cluster byte) *history {
+	if w.histories == nil {
+		w.histories = map[byte]*history{}
+	}
+	if w.histories[cluster] == nil {
+		w.histories[cluster] = &history{owner: grid.ID{cluster}}
+	}
+	return w.histories[cluster]
+}
+
+func (h *history) Backups() (grid.ID, int64) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.owner, h.last
+}
+
+func (h *history) Begin(_ context.Context, at int64) error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.last = max(h.last, at)
+	return nil
+}
+
+func (h *history) Fork(context.Context) error {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.owner[0] += forked
+	return nil
+}
+
+func TestACopyLeavesTheOriginalsBackupsAlone(t *testing.T) {
+	simulate(t, func(w *world) {
+		_, stop := w.start(1, 0)
+		owner, last := w.historyOf(1).Backups()
+		w.until(time.Hour + time.Minute)
+		stop()
+		w.histories[1] = &history{owner: owner, last: last} // a disk snapshot from before the second backup
+		w.start(1, 0)
+		w.until(5 * time.Hour)
+		w.wantFiles(w.name(1, 0), w.name(1, time.Hour),
+			w.name(1+forked, 3*time.Hour+time.Minute), w.name(1+forked, 4*time.Hour+time.Minute))
+	})
+}
+
 // start runs a node of a cluster. Node 0 leads at first.
 func (w *world) start(cluster byte, node int32) (s *Scheduler, stop func()) {
 	to, err := store.Open(w.dir, clock.Real())
 	if err != nil {
 		w.Fatal(err)
 	}
-	s = New(Options{Store: to, Cluster: grid.ID{cluster}, Interval: time.Hour, Kept: 2, Clock: clock.Real(),
+	s = New(Options{Store: to, History: w.historyOf(cluster), Interval: time.Hour, Kept: 2, Clock: clock.Real(),
 		Inherits: w.restored, Restored: w.since, Days: w.days,
 		Logger: slog.New(slog.NewTextHandler(w, nil)), Leads: func() bool { return w.leader.Load() == node },
 		Write: func(ctx context.Context, to io.Writer) error {

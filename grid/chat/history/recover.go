@@ -36,14 +36,12 @@ func Recover(ctx context.Context, store record.Store, of func(grid.Slot) grid.St
 	var mu sync.Mutex // guards the slots
 	return call.Each(len(live), func(i int) error {
 		key := live[i].key
-		tail, err := archive.page(record.Range{Prefix: []record.Value{record.Bytes([]byte(key))},
-			Backward: true, Limit: chat.TailMessages})
-		if err != nil {
-			return err
+		newest, err := archive.newest(key, chat.TailMessages)
+		if err == nil {
+			mu.Lock()
+			defer mu.Unlock()
+			err = of(grid.SlotOf(key)).(*chat.Channels).Recover(key, live[i].seq, newest)
 		}
-		mu.Lock()
-		defer mu.Unlock()
-		err = recoverChannel(of(grid.SlotOf(key)).(*chat.Channels), live[i], tail)
 		if err != nil {
 			return fmt.Errorf("recover channel %q: %w", key, err)
 		}
@@ -51,17 +49,45 @@ func Recover(ctx context.Context, store record.Store, of func(grid.Slot) grid.St
 	})
 }
 
-// recoverChannel merges a channel's newest messages, which are in descending order.
-func recoverChannel(c *chat.Channels, first messageKey, tail record.Page) error {
-	var newest [][]byte
+// RecoverRunning is like Recover for slots that are running, and that only the archive is ahead of.
+// No player may write meanwhile.
+func RecoverRunning(ctx context.Context, store record.Store, calls grid.Calls) error {
+	var all []messageKey
+	for first, err := range oldestMessages(ctx, store) {
+		if err != nil {
+			return err
+		}
+		all = append(all, first)
+	}
+	archive := &Archive{store: store}
+	return call.Each(len(all), func(i int) error {
+		// The last message gives the next number, and the archive serves the earlier ones.
+		newest, err := archive.newest(all[i].key, 1)
+		if err == nil {
+			err = chat.RecoverRunning(ctx, calls, all[i].key, all[i].seq, newest)
+		}
+		if err != nil {
+			return fmt.Errorf("recover channel %q: %w", all[i].key, err)
+		}
+		return nil
+	})
+}
+
+// newest returns a channel's last messages, in ascending order.
+func (a *Archive) newest(key string, count int) (messages [][]byte, _ error) {
+	tail, err := a.page(record.Range{Prefix: []record.Value{record.Bytes([]byte(key))},
+		Backward: true, Limit: count})
+	if err != nil {
+		return nil, err
+	}
 	for _, row := range slices.Backward(tail.Rows) {
 		message, err := messageIn(row.Doc)
 		if err != nil {
-			return fmt.Errorf("message %v: %w", row.Key[1], err)
+			return nil, fmt.Errorf("message %v: %w", row.Key[1], err)
 		}
-		newest = append(newest, message)
+		messages = append(messages, message)
 	}
-	return c.Recover(first.key, first.seq, newest)
+	return messages, nil
 }
 
 // OnlyStored looks for a room that has messages only in the archive. It returns a description of

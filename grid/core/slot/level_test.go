@@ -51,6 +51,7 @@ func TestLevelOne(t *testing.T) {
 		0x0496:                "chat has no command 0x0496",
 		0x0497:                "chat has no command 0x0497",
 		0x049a:                "chat has no command 0x049a",
+		0x049c:                "chat has no command 0x049c",
 	}
 	later := 0
 	for i := range features.All {

@@ -4,12 +4,15 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"runtime/debug"
+	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/event"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/record"
+	"github.com/thronggrid/throng/grid/record/steplog"
 )
 
 var errFault = &fault.Error{Code: fault.Internal,
@@ -138,8 +141,17 @@ func (g *group) load(tx record.Tx) error {
 func (g *group) execute(x *trackedTx, i int) error {
 	r := g.requests[i]
 	from, out, err := len(g.out), g.out, g.failed
-	if x.touched = false; err == nil {
+	x.touched = false
+	x.step = r.id
+	x.logged = steplog.Entry{}
+	if err == nil {
 		out, err = g.call(x, r, append(g.out, byte(fault.OK)))
+	}
+	if err == nil && x.step.Owner != (grid.ID{}) {
+		x.logged.Owner = x.step.Owner
+		x.logged.At = g.now
+		x.logged.Step = x.step.Client
+		err = steplog.Put(x, &x.logged)
 	}
 	if r.function != nil {
 		r.function.err = err
@@ -238,6 +250,21 @@ type trackedTx struct {
 	read     *prefetch
 	accounts *accounts
 	touched  bool
+
+	step   grid.RequestID // of the running write
+	logged steplog.Entry  // what that has paid, if it has an owner
+}
+
+// NotePayment adds a change of a wallet to the log of the step that makes it, if any.
+func (x *trackedTx) NotePayment(function string, user grid.ID, amounts map[string]int64) {
+	if x.step.Owner == (grid.ID{}) {
+		return
+	}
+	x.logged.Function = function
+	for _, currency := range slices.Sorted(maps.Keys(amounts)) {
+		x.logged.Payments = append(x.logged.Payments,
+			steplog.Payment{User: user, Currency: currency, Amount: amounts[currency]})
+	}
 }
 
 // Events returns the transaction's event batch and implements event.Carrier. Calling it counts as

@@ -7,6 +7,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/record"
+	"github.com/thronggrid/throng/grid/record/steplog"
 )
 
 // stepPeriods is added to the period of a write whose request id is OfStep. No clock reaches it.
@@ -40,7 +41,7 @@ func Once(
 		if isRepeat || err != nil {
 			return err
 		}
-		if err := f(tx); err != nil {
+		if err := logged(tx, id, s.Clock.Micros(), f); err != nil {
 			return err
 		}
 		success := []byte{byte(fault.OK)}
@@ -48,6 +49,18 @@ func Once(
 		return t.store(tx, s.Clock.Micros(), success)
 	})
 	return isRepeat, err
+}
+
+// logged calls f, and logs that as a write of the request's owner, if it has one.
+func logged(tx record.Tx, id grid.RequestID, now int64, f func(record.Tx) error) error {
+	if x, isInGroup := tx.(*trackedTx); isInGroup { // the group logs it, with its payments
+		x.step = id
+		return f(tx)
+	}
+	if err := f(tx); err != nil || id.Owner == (grid.ID{}) {
+		return err
+	}
+	return steplog.Put(tx, &steplog.Entry{Owner: id.Owner, At: now, Step: id.Client})
 }
 
 // StepRow identifies the stored outcomes of a step.

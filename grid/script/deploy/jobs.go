@@ -100,7 +100,8 @@ func (n *Node) runJob(nodeCtx context.Context, p *pool) bool {
 	ctx, r := n.beginRun(nodeCtx)
 	defer n.jobs.runs.endRun(r)
 	v := r.version
-	runner := job.Runner{Calls: n.calls, Clock: n.options.Clock, OnlyTasks: p.onlyTasks}
+	runner := job.Runner{Calls: n.calls, Clock: n.options.Clock, OnlyTasks: p.onlyTasks,
+		Past: n.options.Past}
 	var step *job.Step
 	finish := func(error) {}
 	j, err := runner.RunNext(ctx, v.number, func(ctx context.Context, j job.Job) error {
@@ -123,6 +124,9 @@ func (n *Node) runJob(nodeCtx context.Context, p *pool) bool {
 		n.log.Info("a job was interrupted and will be resumed",
 			"job", j.Handler, "of", j.Subject, "why", err)
 		return false
+	case errors.Is(err, job.ErrRestored):
+		n.log.Warn("a restored job is unsettled; see 'throng admin unsettled list'",
+			"job", j.Handler, "of", j.Subject, "why", err)
 	case err != nil:
 		n.jobs.failed.Add(1)
 		n.logFailure(j, step, err)

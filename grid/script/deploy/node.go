@@ -20,6 +20,7 @@ import (
 	"github.com/thronggrid/throng/grid/index"
 	"github.com/thronggrid/throng/grid/matchmaker"
 	"github.com/thronggrid/throng/grid/purchase"
+	"github.com/thronggrid/throng/grid/record/steplog"
 	"github.com/thronggrid/throng/grid/script"
 	"github.com/thronggrid/throng/grid/script/callback"
 	"github.com/thronggrid/throng/grid/script/function"
@@ -43,6 +44,7 @@ type Options struct {
 	Dir        string // the node's module directory, or "" for none
 	Entrypoint string // the JavaScript entry file, or "" to search for one
 	Languages  script.Languages
+	Past       *steplog.Past // may be nil
 	Scripts    script.Options
 	Indexes    *index.Indexes // the node's storage indexes
 	Cluster    Cluster

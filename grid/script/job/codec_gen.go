@@ -296,6 +296,9 @@ func appendEndCommand(b []byte, r endCommand) []byte {
 	if len(r.tail) > 0 {
 		n = 6
 	}
+	if r.waits {
+		n = 7
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, r.leaseID.id)
 	b = pack.AppendInt(b, r.leaseID.stamp)
@@ -310,6 +313,9 @@ func appendEndCommand(b []byte, r endCommand) []byte {
 	}
 	if n > 5 {
 		b = pack.AppendBytes(b, r.tail)
+	}
+	if n > 6 {
+		b = pack.AppendBool(b, r.waits)
 	}
 	return b
 }
@@ -331,6 +337,10 @@ func decodeEndCommand(in *pack.Cursor) (r endCommand, err error) {
 				if more >= 1 {
 					more -= 1
 					r.tail = in.Bytes()
+					if more >= 1 {
+						more -= 1
+						r.waits = in.Bool()
+					}
 				}
 			}
 		}

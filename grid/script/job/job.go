@@ -7,6 +7,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/fault"
 	"github.com/thronggrid/throng/grid/leaderboard/cron"
+	"github.com/thronggrid/throng/grid/record/steplog"
 )
 
 // The kinds of the job slot's commands and queries.
@@ -69,10 +70,12 @@ const (
 	// slot keeps adding the job while events are pending. It is therefore ignored if the queue is
 	// long or has a duplicate, and gives an unsettled duplicate another attempt.
 	TurnDue = "turn_due"
+	// TurnEnded runs once, after the turn-based match that Job.Subject names has ended.
+	TurnEnded = "turn_ended"
 	// MatchTask runs a task that a match has asked for. Job.Subject is "<module>/<task>/<match id>"
 	// and Job.Data is the task's argument. It is queued whatever the Plan lists. It needs feature
 	// level 8.
-	MatchTask = "match_task"
+	MatchTask = steplog.TaskKind
 )
 
 // Job is a unit of work.

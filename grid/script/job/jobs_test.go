@@ -64,7 +64,7 @@ func FuzzCommands(f *testing.F) {
 	for _, c := range sampleCommands() {
 		f.Add(uint16(c.kind), c.body)
 	}
-	f.Add(uint16(kindEnd), appendEndCommand(nil, endCommand{leaseID{1, claimedAt}, true, "no", 2, []byte("x")}))
+	f.Add(uint16(kindEnd), appendEndCommand(nil, endCommand{leaseID{1, claimedAt}, true, "no", 2, []byte("x"), true}))
 	f.Fuzz(func(t *testing.T, kind uint16, body []byte) {
 		s := sample(t)
 		now := &grid.Turn{Stamp: 99 * second, FeatureLevel: stepLevel, Outbox: new(receipts)}

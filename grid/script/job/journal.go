@@ -14,6 +14,7 @@ import (
 // can add to it. The owner is the queue, a match or a purchase's task.
 type Journal struct {
 	ID      grid.ID // unique, and the same in every run; its owner must list it: see grid.OfStep
+	Owner   grid.ID // see grid.RequestID
 	Entries []byte  // from earlier runs; an incomplete last entry is ignored
 	// Store saves entries after the present ones. OUT_OF_RANGE means that they do not fit, which
 	// fails only the function's write. Any other error interrupts the run.

@@ -39,6 +39,8 @@ type endCommand struct {
 	// The next attempt's history has tail in place of the last cut bytes.
 	cut  uint64 `codec:"omitempty"`
 	tail []byte `codec:"omitempty,view"`
+	// waits makes a job that has failed unsettled at once.
+	waits bool `codec:"omitempty"`
 }
 
 //codec:generate command

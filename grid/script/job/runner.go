@@ -15,6 +15,7 @@ import (
 	"github.com/thronggrid/throng/grid/core/call"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/record/steplog"
 )
 
 // Calls is the part of call.Client that a Runner needs.
@@ -34,6 +35,8 @@ type Runner struct {
 	Clock clock.Clock
 	// OnlyTasks makes RunNext skip all jobs other than MatchTask.
 	OnlyTasks bool
+	// Past keeps RunNext from repeating a job after a rollback. It may be nil.
+	Past *steplog.Past
 }
 
 // ErrInterrupted means that a step did not finish and will run again, without counting as a
@@ -53,6 +56,9 @@ func (r Runner) RunNext(
 	leased, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	r.Clock.AfterFunc(renewEvery, func() { c.renew(leased, stop) })
+	if mayRun, err := c.checkPast(leased); !mayRun {
+		return &c.Job, err
+	}
 	journal, err := c.openJournal(leased)
 	if err != nil {
 		return &c.Job, fmt.Errorf("%w: read its history: %w", ErrInterrupted, err)
@@ -66,6 +72,9 @@ func (r Runner) RunNext(
 	}
 	if errors.Is(failed, ErrInterrupted) {
 		return &c.Job, failed
+	}
+	if failed == nil {
+		c.logEnd(ctx, journal)
 	}
 	if err := c.end(ctx, journal, failed); err != nil {
 		return &c.Job, fmt.Errorf("%w: end it: %w", ErrInterrupted, err)
@@ -160,7 +169,8 @@ func (c *claim) openJournal(leased context.Context) (*Journal, error) {
 		}
 		return err
 	}
-	return &Journal{ID: c.clientID(), Entries: entries, Store: store,
+	owner, _ := c.logName()
+	return &Journal{ID: c.clientID(), Owner: c.Past.Owner(owner), Entries: entries, Store: store,
 		IsOwner: func() bool { return leased.Err() == nil }, isNeverRetried: c.step == nil}, nil
 }
 

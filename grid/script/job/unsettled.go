@@ -79,6 +79,9 @@ func (s *Jobs) fail(t *grid.Turn, w *waiting, c endCommand) {
 	now.dropIncompleteEntry()
 	now.replaceEnd(c.cut, c.tail)
 	now.failures++
+	if c.waits {
+		now.failures = max(now.failures, AttemptsMax)
+	}
 	now.failure = c.failure
 	now.claim = 0
 	now.until = 0

@@ -140,6 +140,7 @@ func (j *history) answerTo(ctx context.Context, by grid.Caller, w *write) ([]byt
 		Mark: grid.MarkOf(w.fields)}
 	if j.Calls.AtLevel(grid.StepIDsLevel) {
 		id.Life = grid.OfStep
+		id.Owner = j.journal.Owner
 	}
 	if o := j.open; o != nil && o.answer == nil && w.number-o.number < grid.RequestsMax {
 		// Keep slots from discarding the stored reply to the previous run's last write, because

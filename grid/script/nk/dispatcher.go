@@ -5,6 +5,7 @@ import (
 	"github.com/thronggrid/throng/grid/authoritative"
 	"github.com/thronggrid/throng/grid/match"
 	"github.com/thronggrid/throng/grid/nakama/alias"
+	"github.com/thronggrid/throng/grid/record/steplog"
 	"github.com/thronggrid/throng/grid/share"
 )
 
@@ -58,7 +59,7 @@ type MatchBinding struct {
 
 // AttachMatch dedicates the module to one authoritative match.
 func (m *Module) AttachMatch(name string, id grid.ID, d authoritative.Dispatcher, b MatchBinding) {
-	m.setSource("match:" + name)
+	m.setSource(steplog.MatchFunction + name)
 	m.match = &runningMatch{Dispatcher: d, MatchBinding: b, id: id}
 }
 

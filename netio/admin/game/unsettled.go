@@ -10,6 +10,7 @@ import (
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/clock"
 	"github.com/thronggrid/throng/grid/fault"
+	"github.com/thronggrid/throng/grid/record/steplog"
 	"github.com/thronggrid/throng/netio/admin/route"
 )
 
@@ -34,12 +35,14 @@ var (
 type Workers struct {
 	StartJobs     func()
 	StartPurchase func(ctx context.Context, subject grid.ID)
+	Past          *steplog.Past // has the lost matches; it may be nil
 }
 
 // UnsettledWork describes a step that waits for an operator.
 type UnsettledWork struct {
 	ID string `json:"id"`
-	// Kind is "match", "purchase" or the type of a job, such as "cron" or "leaderboard_reset".
+	// Kind is "match", "purchase", "lost" for a match that a restore has lost, or the type of a
+	// job, such as "cron" or "leaderboard_reset".
 	Kind string `json:"kind"`
 	// Subject is the match's module, the transaction, or the job's schedule, board or match.
 	Subject string    `json:"subject"`
@@ -80,6 +83,7 @@ const (
 	jobPrefix      = "job-"
 	purchasePrefix = "purchase-"
 	matchPrefix    = "match-"
+	lostPrefix     = "lost-"
 )
 
 // ownerOf splits an id or a cursor. It also returns the prefix of the next owner in the list.
@@ -88,7 +92,10 @@ func ownerOf(id string) (_ owner, rest, nextPrefix string) {
 		return jobOwner{}, rest, purchasePrefix
 	}
 	if rest, is := strings.CutPrefix(id, purchasePrefix); is {
-		return purchaseOwner{}, rest, matchPrefix
+		return purchaseOwner{}, rest, lostPrefix
+	}
+	if rest, is := strings.CutPrefix(id, lostPrefix); is {
+		return lostOwner{}, rest, matchPrefix
 	}
 	return matchOwner{}, strings.TrimPrefix(id, matchPrefix), ""
 }
@@ -125,6 +132,8 @@ func ownerOfKind(kind string) owner {
 		return matchOwner{}
 	case purchaseKind:
 		return purchaseOwner{}
+	case LostKind:
+		return lostOwner{}
 	}
 	return jobOwner{}
 }

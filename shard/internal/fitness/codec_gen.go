@@ -17,6 +17,15 @@ func appendReport(b []byte, r Report) []byte {
 	if r.Restarting {
 		n = 12
 	}
+	if r.NoDatabase {
+		n = 13
+	}
+	if r.DiskLow {
+		n = 14
+	}
+	if r.Hindered {
+		n = 15
+	}
 	b = pack.AppendArray(b, n)
 	b = pack.AppendUint(b, uint64(r.Node))
 	b = pack.AppendInt(b, r.Age)
@@ -36,6 +45,15 @@ func appendReport(b []byte, r Report) []byte {
 	}
 	if n > 11 {
 		b = pack.AppendBool(b, r.Restarting)
+	}
+	if n > 12 {
+		b = pack.AppendBool(b, r.NoDatabase)
+	}
+	if n > 13 {
+		b = pack.AppendBool(b, r.DiskLow)
+	}
+	if n > 14 {
+		b = pack.AppendBool(b, r.Hindered)
 	}
 	return b
 }
@@ -66,6 +84,18 @@ func decodeReport(in *pack.Cursor) (r Report, err error) {
 		if more >= 1 {
 			more -= 1
 			r.Restarting = in.Bool()
+			if more >= 1 {
+				more -= 1
+				r.NoDatabase = in.Bool()
+				if more >= 1 {
+					more -= 1
+					r.DiskLow = in.Bool()
+					if more >= 1 {
+						more -= 1
+						r.Hindered = in.Bool()
+					}
+				}
+			}
 		}
 	}
 	err = in.End(more)
@@ -74,11 +104,30 @@ func decodeReport(in *pack.Cursor) (r Report, err error) {
 
 // Append appends r to b as a msgpack array.
 func (r *Message) Append(b []byte) []byte {
-	b = pack.AppendArray(b, 2)
+	n := 2
+	if r.Reached.Run != 0 {
+		n = 3
+	}
+	if r.Reached.Nonce != 0 {
+		n = 4
+	}
+	if r.Reached.Count != 0 {
+		n = 5
+	}
+	b = pack.AppendArray(b, n)
 	b = pack.AppendInt(b, r.System)
 	b = pack.AppendArray(b, len(r.Reports))
 	for i := range r.Reports {
 		b = appendReport(b, r.Reports[i])
+	}
+	if n > 2 {
+		b = pack.AppendUint(b, r.Reached.Run)
+	}
+	if n > 3 {
+		b = pack.AppendUint(b, r.Reached.Nonce)
+	}
+	if n > 4 {
+		b = pack.AppendUint(b, r.Reached.Count)
 	}
 	return b
 }
@@ -98,6 +147,18 @@ func (r *Message) Decode(in *pack.Cursor) (err error) {
 		list = append(list, e)
 	}
 	r.Reports = list
+	if more >= 1 {
+		more -= 1
+		r.Reached.Run = in.Uint()
+		if more >= 1 {
+			more -= 1
+			r.Reached.Nonce = in.Uint()
+			if more >= 1 {
+				more -= 1
+				r.Reached.Count = in.Uint()
+			}
+		}
+	}
 	err = in.End(more)
 	return err
 }

@@ -1,6 +1,11 @@
 package fitness
 
-import "slices"
+import (
+	"maps"
+	"slices"
+
+	"github.com/thronggrid/throng/shard/timeline"
+)
 
 // Report is a node's description of itself. A new field must come last, and be omitempty.
 //
@@ -24,17 +29,37 @@ type Report struct {
 	Stalling bool `codec:"omitempty"` // its process keeps stalling
 	// Restarting is set while the node starts or stops, or claims the next turn to restart.
 	Restarting bool `codec:"omitempty"`
+
+	NoDatabase bool `codec:"omitempty"` // it cannot use its database
+	DiskLow    bool `codec:"omitempty"` // it refuses new data
+	// Hindered means that IsAloneHindered has been true for a while.
+	Hindered bool `codec:"omitempty"`
 }
 
 // Impaired reports whether the node should not lead, whatever its links.
-func (r *Report) Impaired() bool { return r.ClockWrong || r.DiskSlow || r.Stalling }
+func (r *Report) Impaired() bool {
+	return r.ClockWrong || r.DiskSlow || r.Stalling || r.Hindered
+}
+
+// IsAloneHindered reports whether a node is missing the database or disk space, while at least half
+// of the nodes serve with it.
+func (all Reports) IsAloneHindered(node uint32) bool {
+	isAlone := func(lacks func(*Report) bool) bool {
+		serves := func(r *Report) bool { return r.Serving && !lacks(r) }
+		return lacks(all[node]) && 2*count(slices.Collect(maps.Values(all)), serves) >= len(all)
+	}
+	return isAlone(func(r *Report) bool { return r.NoDatabase }) ||
+		isAlone(func(r *Report) bool { return r.DiskLow })
+}
 
 // Message is a node's reply to a poll.
 //
-//codec:generate append=.Append decode=.Decode
+//codec:generate append=.Append decode=.Decode required=2
 type Message struct {
 	System  int64    // the sender's system clock, in µs
 	Reports []Report // the sender's own, and any others that list a missing node
+	// Reached is the sender's point, for the receiver to witness.
+	Reached timeline.Point `codec:"inline"`
 }
 
 // Reports holds the current reports, by node.

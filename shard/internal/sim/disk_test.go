@@ -21,6 +21,7 @@ type simDisk struct {
 
 	syncs atomic.Int64
 	limit atomic.Pointer[diskLimit] // nil unless the disk is small
+	size  atomic.Int64              // if not 0, writes fail once the files take this much
 
 	mu   sync.Mutex
 	fail bool
@@ -53,6 +54,7 @@ func (d *simDisk) crash(r *rand.Rand) *simDisk {
 	after := &simDisk{full: full, links: links{original: maps.Clone(d.links.original)},
 		mem: d.mem.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: share, RNG: r})}
 	after.limit.Store(d.limit.Load())
+	after.size.Store(d.size.Load())
 	return after
 }
 

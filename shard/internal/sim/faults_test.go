@@ -65,6 +65,11 @@ var faults = []faultKind{
 	{"shards added or removed", 1, withOldTables(reshard)},
 	{"nodes drained", 1, drain},
 	{"disks that were lost", 1, wipe},
+	{"disks that went back", 3, goBack},
+	{"damaged snapshots", 2, damageSnapshot},
+	{"damaged files", 2, damageAnyFile},
+	{"disks with little room", 2, shrinkDisk},
+	{"nodes without the database", 1, loseDatabase},
 }
 
 // strike injects one fault, preferably at a leader.
@@ -243,11 +248,16 @@ func restart(_ *world, n *node, _ int, _ *rand.Rand) bool {
 	return l != nil
 }
 
-// wipe erases a node's disk and lets it rejoin. It requires all groups to be fully replicated, because losing two disks
-// may lose data.
+// wipe erases a node's disk and lets it rejoin.
 func wipe(w *world, n *node, _ int, _ *rand.Rand) bool {
 	at, life := n.running()
-	return len(w.nodes) > 1 && at != nil && w.unsettled() == "" && n.wipe(life)
+	return at != nil && w.canLoseDisk(n) && n.wipe(life)
+}
+
+// canLoseDisk reports whether all groups are fully replicated on intact disks, because losing two may lose data.
+func (w *world) canLoseDisk(n *node) bool {
+	isDamaged := func(o *node) bool { return o.isDamaged.Load() }
+	return len(w.nodes) > 1 && w.unsettled() == "" && !slices.ContainsFunc(w.without(n), isDamaged)
 }
 
 // restartLater restarts a node after a random delay, sometimes long enough to be declared dead. The delay is short once

@@ -31,6 +31,8 @@ type node struct {
 	addr  string
 
 	wrongClock atomic.Int64  // error of the system clock in µs
+	noDatabase atomic.Bool   // the node cannot use the database, and reports that
+	isDamaged  atomic.Bool   // a file on its disk may be corrupt
 	deploys    atomic.Uint64 // how many new versions of the card game the node has activated
 
 	mu    sync.Mutex
@@ -42,6 +44,7 @@ type node struct {
 
 // life is one run of a node's process.
 type life struct {
+	node   *node
 	number int
 	clock  driftingClock
 	still  *pausedProcess
@@ -138,7 +141,7 @@ func (n *node) start() {
 	}
 	n.life++
 	n.w.log.Info("start", "node", n.index, "life", n.life)
-	l := &life{number: n.life, still: new(pausedProcess), disk: n.disk}
+	l := &life{node: n, number: n.life, still: new(pausedProcess), disk: n.disk}
 	l.clock = newDriftingClock(n.w.chance(), l.still, &n.wrongClock)
 	l.ctx, l.end = context.WithCancel(context.Background())
 	n.now = l
@@ -167,6 +170,9 @@ func (n *node) open(l *life, o assembly.Options, err error) {
 		if n.w.payroll != nil {
 			n.w.payroll.startWorkers(l)
 		}
+		if n.w.timelines != nil {
+			go at.Cluster.KeepRecorded(l.ctx, n.w.timelines)
+		}
 		if n.w.retains {
 			n.retain(l, at)
 		}
@@ -187,8 +193,11 @@ func (n *node) open(l *life, o assembly.Options, err error) {
 	case l.disk.failing():
 		n.w.background.Go(closed)
 		n.w.background.Go(func() { n.crash(l.number) })
+	case n.isDamaged.Load() && !disk.IsFull(err) && !cluster.NeedsRestart(err):
+		n.w.background.Go(closed)
+		n.w.background.Go(func() { n.replaceIfDamaged(l.number, err) })
 	default:
-		n.w.failIf(!disk.IsFull(err) && !restarts(err),
+		n.w.failIf(!disk.IsFull(err) && !cluster.NeedsRestart(err),
 			"node %d does not start: %v", n.index, err)
 		n.w.count("starts ended for want of space", 1)
 		n.w.background.Go(func() {
@@ -226,6 +235,11 @@ func (n *node) join(l *life, at *assembly.Node) error {
 		DeadAfter: deadAfter,
 		Isolate:   l.setCut,
 		Sessions:  func() int { return 0 },
+		Full: func() (disk, memory bool) {
+			space := l.space.Stats()
+			return space.Low || space.Full, false
+		},
+		DatabaseDown: n.noDatabase.Load,
 	}
 	if len(w.nodes) > 1 && !w.alone.Load() {
 		o.Bootstrap = n.index == 0 && !n.wiped
@@ -234,6 +248,9 @@ func (n *node) join(l *life, at *assembly.Node) error {
 		}
 	}
 	n.mu.Unlock()
+	if w.timelines != nil {
+		o.Recorded = w.recordedPoint
+	}
 	if c := w.checkpoints; c != nil {
 		o.Checkpoints = watchedWriter{c, checkpoint.NewWriter(c, l.clock)}
 	}
@@ -252,11 +269,6 @@ func (n *node) join(l *life, at *assembly.Node) error {
 	return at.Restore(l.ctx, w.checkpoints, func(status string) { o.Logger.Info(status) })
 }
 
-func restarts(err error) bool {
-	return errors.Is(err, cluster.ErrDead) || errors.Is(err, cluster.ErrSetBack) ||
-		errors.Is(err, cluster.ErrRecovering)
-}
-
 // supervise watches a running process and restarts it if it is declared dead.
 func (n *node) supervise(l *life, at *assembly.Node) {
 	select {
@@ -269,7 +281,10 @@ func (n *node) supervise(l *life, at *assembly.Node) {
 			n.crash(l.number) // does nothing if the process has already crashed
 			return
 		}
-		n.w.failIf(!restarts(err), "node %d ends: %v", n.index, err)
+		if !cluster.NeedsRestart(err) && n.replaceIfDamaged(l.number, err) {
+			return
+		}
+		n.w.failIf(!cluster.NeedsRestart(err), "node %d ends: %v", n.index, err)
 		n.w.count("nodes that learned of their death", 1)
 		n.stop(l)
 	case <-l.ctx.Done():
@@ -345,6 +360,9 @@ func (n *node) prepare(l *life) (o assembly.Options, err error) {
 					return
 				}
 				failing := d.failing()
+				if !failing && n.replaceIfDamaged(l.number, err) {
+					return
+				}
 				if n.crash(l.number) {
 					n.w.failIf(!failing, "node %d stops on a healthy disk: %v", n.index, err)
 				}
@@ -362,12 +380,19 @@ func (n *node) prepare(l *life) (o assembly.Options, err error) {
 
 // crash simulates a power loss, which drops unsynced data, and schedules a restart. The old process is isolated and
 // shut down in the background. It returns false if that process has already ended.
-func (n *node) crash(life int) bool { return n.kill(life, false) }
+func (n *node) crash(life int) bool { return n.kill(life, nil) }
 
 // wipe crashes a process and erases its disk.
-func (n *node) wipe(life int) bool { return n.kill(life, true) }
+func (n *node) wipe(life int) bool {
+	return n.kill(life, func() {
+		n.disk = newDisk()
+		n.wiped = true
+		n.isDamaged.Store(false)
+	})
+}
 
-func (n *node) kill(life int, wipe bool) bool {
+// kill crashes a process, and then calls replaceDisk with mu held, if that is not nil.
+func (n *node) kill(life int, replaceDisk func()) bool {
 	n.mu.Lock()
 	l := n.now
 	if l == nil || n.life != life {
@@ -377,13 +402,14 @@ func (n *node) kill(life int, wipe bool) bool {
 	l.crashed.Store(true)
 	l.on.close() // disconnect first, so that no write is acknowledged after the disk is cloned
 	old := n.disk
-	if n.disk = old.crash(n.w.chance()); wipe {
-		n.disk, n.wiped = newDisk(), true
+	n.disk = old.crash(n.w.chance())
+	if replaceDisk != nil {
+		replaceDisk()
 	}
 	at := l.at
 	n.now = nil
 	n.mu.Unlock()
-	n.w.log.Info("crash", "node", n.index, "life", life, "wiped", wipe)
+	n.w.log.Info("crash", "node", n.index, "life", life, "other_disk", replaceDisk != nil)
 	n.w.count("crashes", 1)
 	l.stopServing()
 	l.end()

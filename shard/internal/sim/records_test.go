@@ -85,7 +85,7 @@ const outageEvery = 40
 // Update implements record.Store. A paused process may commit long after another has taken its work over.
 func (r *processRecords) Update(ctx context.Context, f func(record.Tx) error) error {
 	left, hangs := r.outage()
-	if left > 0 && !hangs {
+	if left > 0 && !hangs || r.of.node.noDatabase.Load() {
 		return away(false)
 	}
 	time.Sleep(left)

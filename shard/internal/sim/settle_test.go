@@ -31,7 +31,9 @@ func (w *world) heal() {
 		n.mu.Lock()
 		n.wrongClock.Store(w.clockShift.Load())
 		n.disk.release()
+		n.noDatabase.Store(false)
 		n.disk.setFull(false)
+		n.disk.size.Store(0)
 		n.disk.setSlow(0)
 		n.disk.cutAt(0, nil)
 		failing, life := n.disk.failing(), n.life

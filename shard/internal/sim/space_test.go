@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"math/rand/v2"
+	"slices"
 	"syscall"
 	"time"
 
@@ -32,13 +34,30 @@ func (w *world) fill(n *node, d time.Duration) {
 	w.later(d, func() { set(false) })
 }
 
+// shrinkDisk leaves so little room for a while that the node's own writes use it up. Deleting files frees space.
+func shrinkDisk(w *world, n *node, _ int, r *rand.Rand) bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	room := r.Int64N(64 << 10)
+	if r.IntN(2) == 0 {
+		room += diskFreeMin
+	}
+	n.disk.size.Store(n.disk.usedBytes() + room)
+	w.later(between(r, 2*time.Second, 2*deadAfter), func() {
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		n.disk.size.Store(0)
+	})
+	return true
+}
+
 func (d *simDisk) setFull(full bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.full = full
 }
 
-// diskLimit gives a disk a finite size. Other disks are either full or empty.
+// diskLimit gives a disk a finite size that no write may come close to.
 type diskLimit struct {
 	bytes    int64
 	breached func(free int64) // called when a write leaves less than smallFreeMin
@@ -54,17 +73,25 @@ func (w *world) leaveFree(n *node, free int64) {
 	}})
 }
 
-// bytesBelow returns the size of the files in a directory and below it.
-func (d *simDisk) bytesBelow(dir string) (bytes int64) {
+// filesBelow returns the sorted paths of the files in a directory and below it.
+func (d *simDisk) filesBelow(dir string) (paths []string) {
 	names, _ := d.mem.List(dir)
+	slices.Sort(names)
 	for _, name := range names {
 		path := d.mem.PathJoin(dir, name)
-		info, err := d.mem.Stat(path)
-		switch {
-		case err != nil: // it was removed meanwhile
-		case info.IsDir():
-			bytes += d.bytesBelow(path)
-		default:
+		if info, err := d.mem.Stat(path); err == nil && info.IsDir() {
+			paths = append(paths, d.filesBelow(path)...)
+		} else {
+			paths = append(paths, path)
+		}
+	}
+	return paths
+}
+
+// bytesBelow returns the size of the files in a directory and below it.
+func (d *simDisk) bytesBelow(dir string) (bytes int64) {
+	for _, path := range d.filesBelow(dir) {
+		if info, err := d.mem.Stat(path); err == nil { // it may have been removed meanwhile
 			bytes += info.Size()
 		}
 	}
@@ -82,9 +109,11 @@ func (d *simDisk) checkMinimum() {
 
 // noSpace returns ENOSPC while the disk is full.
 func (d *simDisk) noSpace() error {
+	size := d.size.Load()
+	isUsedUp := size != 0 && d.usedBytes() >= size
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.full {
+	if d.full || isUsedUp {
 		d.met++
 		return syscall.ENOSPC
 	}
@@ -98,8 +127,12 @@ func (d *simDisk) usage() vfs.DiskUsage {
 	if d.full {
 		return vfs.DiskUsage{TotalBytes: diskBytes, UsedBytes: diskBytes}
 	}
+	size := d.size.Load()
 	if limit := d.limit.Load(); limit != nil {
-		return vfs.DiskUsage{TotalBytes: uint64(limit.bytes), AvailBytes: uint64(max(0, limit.bytes-d.usedBytes()))}
+		size = limit.bytes
+	}
+	if size != 0 {
+		return vfs.DiskUsage{TotalBytes: uint64(size), AvailBytes: uint64(max(0, size-d.usedBytes()))}
 	}
 	return vfs.DiskUsage{TotalBytes: diskBytes, AvailBytes: diskBytes}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"github.com/thronggrid/throng/grid"
+	"github.com/thronggrid/throng/grid/record"
 )
 
 var faultFor = flag.Duration("sim.faults", 60*time.Second, "how long faults strike, in simulated time")
@@ -75,6 +76,7 @@ type world struct {
 	calm bool // nodes take snapshots and evict chat as rarely as a real server
 
 	checkpoints *checkpoints // nil unless the test takes checkpoints
+	timelines   record.Store // nil unless the database is a witness of the nodes
 
 	retains    bool         // the nodes apply retention rules
 	clockShift atomic.Int64 // how far all correct clocks are ahead of synctest's, in µs

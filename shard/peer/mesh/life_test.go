@@ -266,7 +266,7 @@ func TestRefusals(t *testing.T) {
 		says   string
 	}{
 		"secret":  {func(o *Options) { o.Secret = []byte("somebody else's secret") }, peer.BadSecret, "secret_file"},
-		"cluster": {func(o *Options) { o.Cluster = grid.ID{9} }, peer.BadCluster, "empty data directory"},
+		"cluster": {func(o *Options) { o.Cluster = grid.ID{9} }, peer.BadCluster, "`join`"},
 		"new":     {func(o *Options) { o.Cluster = grid.ID{} }, peer.NotJoined, "not part of a cluster"},
 		"ahead":   {func(o *Options) { o.Clock = offsetClock{o.Clock, 600 * time.Millisecond} }, peer.BadClock, "NTP"},
 		"behind":  {func(o *Options) { o.Clock = offsetClock{o.Clock, -600 * time.Millisecond} }, peer.BadClock, "NTP"},

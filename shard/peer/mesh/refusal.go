@@ -81,7 +81,7 @@ func (m *Mesh) checkCompatible(g *handshake) *peer.Refusal {
 		return notJoined(them)
 	case us.cluster != them.cluster && !(joining && (us.cluster == none || them.cluster == none)):
 		return refuse(peer.BadCluster, "node %d belongs to cluster %v and node %d to %v: correct "+
-			"`join`, or restart the misplaced node with an empty data directory",
+			"`join`, or keep the misplaced node's data directory aside and give it an empty one",
 			us.number, us.cluster, them.number, them.cluster)
 	case us.number != 0 && us.number == them.number && us.incarnation == them.incarnation:
 		return twin(us)
@@ -112,7 +112,8 @@ func tooOld(h *hello, level uint64) *peer.Refusal {
 func twin(h *hello) *peer.Refusal {
 	return refuse(peer.DuplicateNode,
 		"two processes say that they are node %d, incarnation %d: stop "+
-			"one, and never start two nodes from copies of one data directory",
+			"one, and never start two nodes from copies of one data directory; if only one is "+
+			"running, its disk has gone back in time, and it catches up by itself",
 		h.number, h.incarnation)
 }
 
@@ -135,14 +136,13 @@ func wrongSecret() *peer.Refusal {
 
 func stale(h *hello, seen uint64) *peer.Refusal {
 	return refuse(peer.StaleNode, "node %d has incarnation %d, but incarnation %d was already "+
-		"seen: its data directory is an old copy; use the latest copy, or empty it to join "+
-		"as a new node",
+		"seen: its data directory is an old copy; keep it running, and it catches up by itself",
 		h.number, h.incarnation, seen)
 }
 
 func leftBehind(h *hello) *peer.Refusal {
 	return refuse(peer.LeftBehind, "the cluster was recovered by force without node %d: its data "+
-		"directory is out of date; empty it and join again", h.number)
+		"directory is out of date; keep it aside, and join again with an empty one", h.number)
 }
 
 func notReady(h *hello) *peer.Refusal {

@@ -202,22 +202,24 @@ func TestRefusedClock(t *testing.T) {
 	d.said(t, "synchronize them with NTP or chrony")
 }
 
-// TestRefusedOldCopy checks that the cluster rejects a node that starts from an outdated copy of its data directory.
-// The copy must stay rejected even when repeated starts have raised its start count (incarnation) above the original's.
-// The nodes authenticate with certificates only.
-func TestRefusedOldCopy(t *testing.T) {
+// TestOldCopyCatchesUp starts a node from a copy of its data directory that is older than its last run. Beside the
+// original, the copy must stay rejected, however often it is started. The nodes authenticate with certificates only.
+func TestOldCopyCatchesUp(t *testing.T) {
+	t.Parallel()
 	certificates := program.PeerCertificate(t)
 	d := newFirstNode(t, certificates...)
-	dir, old := t.TempDir(), t.TempDir()
-	args := append([]string{"--join", d.at.Peer, "--peer-addr", program.FreeAddr(t)}, certificates...)
-	t.Run("joins", func(t *testing.T) { program.Serve(t, dir, args...) })
-	if err := os.CopyFS(old, os.DirFS(dir)); err != nil {
-		t.Fatal(err)
+	dir, old, twin := t.TempDir(), t.TempDir(), t.TempDir()
+	flags := func() []string {
+		return append([]string{"--join", d.at.Peer, "--peer-addr", program.FreeAddr(t)}, certificates...)
 	}
+	args := flags()
+	t.Run("joins", func(t *testing.T) { program.Serve(t, dir, args...) })
+	program.Must(t, os.CopyFS(old, os.DirFS(dir)), os.CopyFS(twin, os.DirFS(dir)))
 	t.Run("comes back", func(t *testing.T) { program.Serve(t, dir, args...) })
-	for range 3 {
-		log := d.startRejected(t, old, "", exit.Failed, args...)
-		if len(mentions(log, "data director")) == 0 || strings.Count(log, "\n") > 12 {
+	program.Serve(t, old, args...)
+	for range 2 {
+		log := d.startRejected(t, twin, "", exit.Failed, flags()...)
+		if len(mentions(log, "two processes")) == 0 {
 			t.Errorf("the copy says:\n%s", log)
 		}
 	}
