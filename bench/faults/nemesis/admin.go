@@ -177,6 +177,10 @@ func mayRefuse(err error) bool {
 	}, func(reason string) bool { return strings.Contains(err.Error(), reason) })
 }
 
+func isForLackOfRoom(err error) bool {
+	return strings.Contains(err.Error(), "free space on that disk")
+}
+
 type status process.Status
 
 func statusOf(ctx context.Context, n *process.Node) (status, error) {

@@ -1,6 +1,7 @@
 // Package nemesis checks a cluster's guarantees under faults. It kills, pauses, partitions and
-// wipes nodes, and fills their disks. It also adds and removes shards and nodes. Some faults
-// hit all nodes at once (everywhere.go), and one brings back an old database server (primary.go).
+// wipes nodes, fills their disks, and puts back older ones. It also adds and removes shards and
+// nodes. Some faults hit all nodes at once (everywhere.go), and one brings back an old database
+// server (primary.go).
 // In a run of a minute or more, two faults damage the files of closed periods (damage.go).
 //
 // Real servers run on a private network (package lan). Where possible, each has its own disk and

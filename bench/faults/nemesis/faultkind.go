@@ -46,7 +46,8 @@ const (
 	wiped = "wiped"
 	// cutOff is the fault that partitions a node from its peers. A leader on that node cannot learn
 	// that it has been replaced.
-	cutOff = "cut off from its peers"
+	cutOff   = "cut off from its peers"
+	diskFull = "on a full disk"
 )
 
 func (w *world) faultKinds() []faultKind {
@@ -68,6 +69,7 @@ func (w *world) faultKinds() []faultKind {
 		linkFault("on lossy lines", brief, long, peers, lan.Fault{Loss: loss}),
 		{name: wiped, least: brief, most: 2 * brief, alone: true, begin: wipe, end: start},
 		{name: "restarted, then all others", alone: true, begin: roll, end: nothing},
+		oldDisk(),
 	}
 	if w.proxies == nil {
 		all = append(all, linkFault("cut off from all", 2*brief, long, everyone, cut))
@@ -81,7 +83,7 @@ func (w *world) faultKinds() []faultKind {
 	if len(w.disks) > 0 {
 		all = append(all, faultKind{name: "power cut", least: brief, most: 2 * brief,
 			begin: cutPower, end: start},
-			faultKind{name: "on a full disk", least: brief, most: 3 * brief,
+			faultKind{name: diskFull, least: brief, most: 3 * brief,
 				begin: fill, end: free})
 	}
 	return slices.Concat(all, w.databaseKinds(), w.adminKinds(), w.partialKinds(),

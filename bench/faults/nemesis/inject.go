@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/thronggrid/throng/bench/load"
@@ -32,6 +33,7 @@ func (b *bench) inject(ctx context.Context, r *round) error {
 	// Ask the node before the victim, because some faults also hit the one after it.
 	witness := b.Cluster.Nodes[(faults[0].node+b.options.Nodes-2)%b.options.Nodes]
 	clean := witness.Healthy(ctx) == nil // or the status still shows an earlier fault
+	b.underWay = describeRound(len(b.faults)+1, faults)
 	began, status := time.Now(), b.watchStatus(ctx, witness, check)
 	defer status.stop()
 	var windows []*window
@@ -39,7 +41,7 @@ func (b *bench) inject(ctx context.Context, r *round) error {
 	for i := range faults {
 		windows = append(windows, b.watch.open(r.keys()))
 		faults[i].at = time.Since(b.begin)
-		if err := b.beginFault(ctx, &faults[i], len(faults) > 1); err != nil {
+		if err := b.beginFault(ctx, faults, i); err != nil {
 			return fmt.Errorf("%s %s: %w", faults[i].target(), faults[i].kind.name, err)
 		}
 		if i == 0 {
@@ -89,15 +91,33 @@ func (b *bench) awaitService(ctx context.Context, f *plannedFault, began time.Ti
 // beginFault starts a fault. Some faults are admin commands, which the cluster may reject while
 // another fault is active. A rejected command does not count as a fault. Its end function still
 // runs later, because the command may have been applied anyway.
-func (b *bench) beginFault(ctx context.Context, h *plannedFault, beside bool) error {
+func (b *bench) beginFault(ctx context.Context, faults []plannedFault, i int) error {
+	h := &faults[i]
 	err := h.kind.begin(ctx, b.world, b.node(h))
-	if refused := new(refusal); beside && errors.As(err, refused) && mayRefuse(err) {
+	if errors.As(err, new(refusal)) && isJustified(err, faults, i) {
 		b.Logf("refused: %v", err)
 		h.refused = true
 		b.refused++
 		return nil
 	}
 	return err
+}
+
+// isJustified reports whether another fault of the round explains the refusal of faults[i].
+func isJustified(refused error, faults []plannedFault, i int) bool {
+	if isForLackOfRoom(refused) {
+		return slices.ContainsFunc(faults[:i],
+			func(f plannedFault) bool { return f.kind.name == diskFull })
+	}
+	return len(faults) > 1 && mayRefuse(refused)
+}
+
+func describeRound(number int, faults []plannedFault) string {
+	var all []string
+	for _, f := range faults {
+		all = append(all, f.target()+" "+f.kind.name)
+	}
+	return fmt.Sprintf("fault %d: %s", number, strings.Join(all, ", and "))
 }
 
 // noteSilence records a stall if a board or room went too long without a write.

@@ -40,6 +40,7 @@ type bench struct {
 	counters *counters
 	begin    time.Time
 	deck     deck
+	underWay string // describes the faults of the current round
 
 	rounds           []*round
 	faults           []report.Fault
@@ -98,7 +99,7 @@ func (b *bench) runRounds(ctx context.Context) error {
 		return b.noteFinding(ctx, b.evictionRound(ctx))
 	}
 	for n := 1; b.needsRound(time.Since(b.begin)) && !b.bad(); n++ {
-		if err := b.noteFinding(ctx, b.round(ctx, n)); err != nil {
+		if err := b.roundWithFindings(ctx, n); err != nil {
 			return err
 		}
 		if b.options.Calm {
@@ -109,6 +110,35 @@ func (b *bench) runRounds(ctx context.Context) error {
 		return nil
 	}
 	return b.noteFinding(ctx, b.evictionRound(ctx))
+}
+
+// roundWithFindings runs a round, and adds its faults to the description of each failure.
+func (b *bench) roundWithFindings(ctx context.Context, number int) error {
+	findings := []*[]string{&b.found.texts, &b.ghosts, &b.stalled, &b.misreported, &b.ended,
+		&b.undone, &b.unrepaired}
+	var before []int
+	for _, texts := range findings {
+		before = append(before, len(*texts))
+	}
+	err := b.noteFinding(ctx, b.round(ctx, number))
+	if b.underWay == "" {
+		return err
+	}
+	suffix := " (" + b.underWay + ")"
+	for i, texts := range findings {
+		addSuffix((*texts)[before[i]:], suffix)
+	}
+	b.watch.describeUnexpected(suffix)
+	if err != nil {
+		return fmt.Errorf("%w%s", err, suffix)
+	}
+	return nil
+}
+
+func addSuffix(texts []string, suffix string) {
+	for i := range texts {
+		texts[i] += suffix
+	}
 }
 
 // needsRound reports whether to inject another fault. A slow machine gets limited extra time to

@@ -20,6 +20,7 @@ type watch struct {
 	unknown         int64
 	errors          map[string]int // number of errors by error code
 	unexpected      []string       // the first few unexpected errors
+	described       int            // see describeUnexpected
 	unexpectedCount int
 }
 
@@ -142,6 +143,14 @@ func (w *watch) noteUnexpected(format string, args ...any) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.note(format, args...)
+}
+
+// describeUnexpected adds a suffix to the unexpected errors that have none yet.
+func (w *watch) describeUnexpected(suffix string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	addSuffix(w.unexpected[w.described:], suffix)
+	w.described = len(w.unexpected)
 }
 
 func (w *watch) note(format string, args ...any) {
