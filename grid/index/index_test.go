@@ -277,7 +277,10 @@ func TestRebuild(t *testing.T) {
 	w.write(hero("a", `{"level": 1}`), hero("b", `{"level": 1}`))
 	w.want(x, "", "b a")
 	w.must(w.store.Update(t.Context(), func(tx record.Tx) error {
-		page, _ := tx.Scan(storage.Feature.Tables[0], record.Range{Limit: 1})
+		page, err := tx.Scan(storage.Feature.Tables[0], record.Range{Limit: 1})
+		if err != nil { // a conflict, after which the transaction runs again
+			return err
+		}
 		return tx.Delete(storage.Feature.Tables[0], page.Rows[0].Key...)
 	}))
 	w.want(x, "", "b a")
