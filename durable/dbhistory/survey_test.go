@@ -199,7 +199,9 @@ func TestServerWithoutAFreeConnection(t *testing.T) {
 
 	name.LeadTo(fork(t, chosen).URL())
 	n.wantSighting(inItsPlace)
-	n.awaitWrite()
+	if n.CheckWrite() == nil {
+		t.Error("the node would write to a server that has been replaced")
+	}
 	n.wantLoss(false)
 }
 
