@@ -36,6 +36,10 @@ func (c *claim) logName() (owner, task grid.ID) {
 // clockMargin allows for a job that runs on a node whose clock is behind.
 const clockMargin = time.Minute
 
+// historyMargin covers the second by which steplog.Past.To is early. A write that is just missing
+// from the history is sent again with its request ID, as after a crash.
+const historyMargin = 2 * time.Second
+
 func (c *claim) readStory(ctx context.Context) (steplog.Story, error) {
 	owner, task := c.logName()
 	if task == (grid.ID{}) {
@@ -58,13 +62,15 @@ func (c *claim) checkPast(ctx context.Context) (mayRun bool, _ error) {
 	}
 	// A job that has written only to slots must run again, because they have gone back.
 	hasLostWrites := story.End.HasWritten && story.LastWrite == 0
+	// The restored history has the writes from before the backup, so the job resumes after them.
+	resumes := c.pieces > 0 && story.LastWrite <= c.Past.To+historyMargin.Microseconds()
 	isOperatorsRetry := c.step.Failures >= AttemptsMax
 	end := endCommand{leaseID: c.leaseID}
 	switch {
 	case story.End.IsEnd && !hasLostWrites:
 	case isOperatorsRetry:
 		return true, nil
-	case story.LastWrite != 0:
+	case story.LastWrite != 0 && !resumes:
 		end.failure = FailureText(errors.New(steplog.Begun + story.DescribeStakes()))
 	case isRestored && c.Past.Holds:
 		end.failure = steplog.Held
