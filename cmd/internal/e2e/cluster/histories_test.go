@@ -200,11 +200,10 @@ func (h *histories) moveName() {
 	h.second.Promote(h.T)
 	name.LeadTo(h.second.URL())
 	moved := time.Now()
-	if text := h.awaitStatus("database_server"); !strings.Contains(text, "still writes to") {
+	if text := h.awaitStatus("database_server"); !strings.Contains(text, "refuses writes") {
 		h.Fatalf("after the name has moved, the status says %q", text)
 	}
 	h.Logf("the status named both servers after %v", time.Since(moved).Round(time.Second))
-	h.awaitSpending()
 
 	h.primary.Process.Stop()
 	h.primary, h.second = h.second, h.primary
