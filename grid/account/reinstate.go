@@ -3,6 +3,7 @@ package account
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/thronggrid/throng/grid"
 	"github.com/thronggrid/throng/grid/core/call"
@@ -130,8 +131,8 @@ func (a *Accounts) reinstate(t *grid.Turn, c reinstateCommand) error {
 	if x == nil {
 		return errNone
 	}
-	for at := len(x.Identities) - 1; at >= 0; at-- {
-		if later.identity(x.Identities[at]) < 0 {
+	for at, login := range slices.Backward(x.Identities) {
+		if later.identity(login) < 0 {
 			unlink(t, x, at)
 		}
 	}
