@@ -11,10 +11,9 @@ import (
 	"github.com/thronggrid/throng/grid/record"
 )
 
-const (
-	kindReinstate  grid.Kind = 0x05c6
-	reinstateLevel           = 8
-)
+const kindReinstate grid.Kind = 0x05c6
+
+const reinstateLevel = 8
 
 // reinstateCommand gives an account the sanctions, password and revocations of a later copy, and
 // takes away the logins that the copy does not have.

@@ -87,10 +87,9 @@ func (c *Channels) Recover(key string, first uint64, newest [][]byte) error {
 	return nil
 }
 
-const (
-	kindRecover  grid.Kind = 0x049c
-	recoverLevel           = 8
-)
+const kindRecover grid.Kind = 0x049c
+
+const recoverLevel = 8
 
 //codec:generate command
 type recoverCommand struct {
