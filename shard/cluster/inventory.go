@@ -22,7 +22,7 @@ type inventory struct {
 	reaches    []uint32    `codec:"numbers"` // the peers that the node is connected to
 	tails      []host.Tail `codec:"tail"`
 
-	// number is that of the node that has answered, which may have taken over the address.
+	// number names the node that has answered, which may have taken over the address.
 	number uint32 `codec:"omitempty"`
 	// isBehind means that its directory has gone back in time, so that it cannot vote.
 	isBehind    bool        `codec:"omitempty"`

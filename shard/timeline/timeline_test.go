@@ -66,7 +66,7 @@ func TestModel(t *testing.T) {
 			},
 			"put back": func(t *rapid.T) {
 				if len(copies) == 0 {
-					t.Skip()
+					t.Skip("there is no copy yet") // rapid then draws another action
 				}
 				d, copies = copies[len(copies)-1], copies[:len(copies)-1]
 				restart()
